@@ -18,6 +18,7 @@ from timing.goals import Expect, Target
 from timing.line_chart import draw_line_chart, render_png
 
 from k8sedu import Say, Trace, borg, etcd, kube, raft, scheduler, service
+from k8sedu.kube.kubelet.story import HUNG_BEHAVIOR, HUNG_POD
 from k8sedu.publishing.figures.etcd import FENCING
 
 pytestmark = pytest.mark.bench
@@ -172,6 +173,20 @@ def test_showing_a_rollout_costs_at_most_ten_line_charts(expect: Expect) -> None
     expect(
         measure, {"showing a recorded rollout / a line chart": Target(goal=10, bound=10)}, turns=5
     )
+
+
+def test_showing_a_pod_costs_at_most_five_line_charts(expect: Expect) -> None:
+    """The run is recorded already: a container hangs, and its liveness probe has it restarted."""
+
+    def measure() -> float:
+        run = kube.kubelet.simulate(HUNG_POD, HUNG_BEHAVIOR, duration="32s")
+        with redirect_stdout(io.StringIO()):
+            show_s = cpu_s(lambda: DisplayFormatter().format(run.play()))
+        return show_s / cpu_s(draw_line_chart)
+
+    for _ in range(WARM_UPS):
+        measure()
+    expect(measure, {"showing a recorded Pod / a line chart": Target(goal=5, bound=5)}, turns=5)
 
 
 @pytest.mark.parametrize("name", ["fencing", "a busy run"])

@@ -85,7 +85,7 @@ def test_a_cluster_shows_every_line_with_distinct_labels(script):
 @examples(4)
 @given(scripts(node_faults.FAULTS, NODE_WORDS, range(2_000, 20_000, 3_000), most=3))
 def test_a_node_shows_every_line_and_its_end(script):
-    """Each line has a slide, and the last slide counts the Pods that are ready at the end."""
+    """Each line has a slide, and the last slide shows the end of the run."""
     manifest = "\n---\n".join(POD % name for name in NAMES)
     try:
         run = kubelet.simulate(manifest, faults=script, duration_s=25)
@@ -93,9 +93,8 @@ def test_a_node_shows_every_line_and_its_end(script):
         reject()
     film = kubelet.views.play(run).film
     check_lines(film, [(step.time_us, "") for step in run if step.kind in node_faults.FAULTS.kinds])
-    check_labels(film, r"house/([^/]+)/name", r"card/(.+)/name")
-    ready = sum(pod.is_ready for pod in run[-1].frame.pods.values())
-    assert slides_of(film)[-1][1].startswith(f"In the end, {ready or 'no'} Pod")
+    check_labels(film, r"pod/([^/]+)/name")
+    assert slides_of(film)[-1][0] == run.duration_us
     assert broken(film, most=3, lines=2) == []
 
 
@@ -103,8 +102,9 @@ def test_requests_to_a_deleted_pod_are_lost():
     """The caption names the cause, although the Pod is no longer in the picture."""
     script = ["at 5s send web 20", "at 14s delete web"]
     film = kubelet.simulate(POD % "web", faults=script, duration_s=25).play().film
-    captions = {frame.scene.caption.en for frame in film.frames}
-    assert "**Requests to web are lost.** The Pod has been deleted." in captions
+    (scene,) = (frame.scene for frame in film.frames if frame.kind == "lost")
+    assert scene.title.en == "Requests to web are lost"
+    assert scene.caption.en == "The Pod has been deleted."
 
 
 @pytest.mark.parametrize("first", [1, 2])

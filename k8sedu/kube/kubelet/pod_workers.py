@@ -265,9 +265,13 @@ class PodWorkers:
                 runtime.kill(record.name, now_ms=now_ms)
         self._schedule_worker(uid, now_ms)
 
-    def execute(self, uid: str, container: str, words: list[str], *, now_ms: int) -> Output:
-        """Run a command in a running container."""
-        output = execute(self.workers[uid], container, words, now_ms=now_ms, fetch=self.fetch)
+    def execute(
+        self, uid: str, container: str, words: list[str], *, now_ms: int, fetch: Fetch | None = None
+    ) -> Output:
+        """Run a command in a running container. `fetch` replaces the node's own network."""
+        output = execute(
+            self.workers[uid], container, words, now_ms=now_ms, fetch=fetch or self.fetch
+        )
         self.workers[uid].stir(now_ms)
         self._schedule_worker(uid, now_ms)
         return output

@@ -54,6 +54,26 @@ LINES = ("at 48s create batch", "at 62s delete web")
 MEMORY = "1Gi"
 DURATION_S = 66
 
+HUNG_POD = """\
+apiVersion: v1
+kind: Pod
+metadata: {name: web}
+spec:
+  volumes: [{name: logs, emptyDir: {}}]
+  containers:
+  - name: app
+    image: app:1
+    ports: [{containerPort: 8080}]
+    volumeMounts: [{name: logs, mountPath: /var/log}]
+    readinessProbe: {httpGet: {path: /, port: 8080}, periodSeconds: 2, failureThreshold: 2}
+    livenessProbe: {httpGet: {path: /, port: 8080}, periodSeconds: 5, initialDelaySeconds: 5}
+  - name: shipper
+    image: shipper:1
+    volumeMounts: [{name: logs, mountPath: /in}]
+"""
+HUNG_BEHAVIOR = "app: serves after 3s, hangs at 12s"
+"""A Pod whose server hangs, until its liveness probe has it restarted."""
+
 NOTES = """\
 apiVersion: apps/v1
 kind: Deployment

@@ -1,27 +1,20 @@
-"""Tests for the film of one node: every step has a caption, every object has a place, and all text
-is readable.
-"""
+"""Tests for the film of one node: every step has a caption, and all text is readable."""
 
 from __future__ import annotations
 
 import re
 from functools import cache
-from itertools import pairwise
-from unittest.mock import Mock
 
 import pytest
-from support.legibility import unreadable
+from support.picture_laws import broken
 
 from k8sedu.kube import kubelet
 from k8sedu.kube.kubelet import story, views
 from k8sedu.kube.kubelet.views.beats import beats
 from k8sedu.kube.kubelet.views.captions import describe_beat
 from k8sedu.kube.kubelet.views.film import FilmError
-from k8sedu.kube.kubelet.views.layout import HEIGHT, WIDTH
-from k8sedu.kube.kubelet.views.scene import _list_recent_events
-from k8sedu.kube.kubelet.views.timeline import Span, TimelineError, spans
-from k8sedu.stage.scenes.motion import number_at
-from k8sedu.stage.scenes.shapes import Group
+from k8sedu.kube.kubelet.views.timeline import TimelineError
+from k8sedu.stage.plots.alternative_text import read_description
 from k8sedu.trace import Frozen, Trace
 
 CROWD = """
@@ -114,7 +107,7 @@ def _run(name: str) -> Trace:
 @pytest.mark.parametrize("name", RUNS)
 def test_everything_can_be_read(name: str) -> None:
     """Text is readable even with many containers, long names, and in both languages."""
-    assert not unreadable(views.film(_run(name)))
+    assert broken(views.film(_run(name)), most=8, lines=2) == []
 
 
 @pytest.mark.parametrize("name", RUNS)
@@ -145,50 +138,11 @@ def test_most_of_what_a_kubelet_does_is_in_the_story() -> None:
     }
 
 
-@pytest.mark.parametrize("name", RUNS)
-def test_a_pod_keeps_its_plot(name: str) -> None:
-    """No Pod moves, no two Pods share a place, and each is inside the picture."""
-    places: dict[str, tuple[float, float]] = {}
-    for frame in views.film(_run(name)).frames:
-        houses = [
-            shape
-            for shape in frame.scene.shapes
-            if isinstance(shape, Group) and shape.id.startswith("house/")
-        ]
-        now = {shape.id: (number_at(shape.x, 0), number_at(shape.y, 0)) for shape in houses}
-        assert len(set(now.values())) == len(now)
-        assert all(places.setdefault(pod, place) == place for pod, place in now.items())
-        assert all(0 <= x < WIDTH and 0 <= y < HEIGHT for x, y in now.values())
-
-
-@pytest.mark.parametrize("name", RUNS)
-def test_a_lane_has_no_gap(name: str) -> None:
-    """Every container has exactly one state at any time from the creation of its Pod to its
-    deletion.
-    """
-    trace = _run(name)
-    lanes: dict[str, list[Span]] = {}
-    for span in spans(trace):
-        lanes.setdefault(span.lane, []).append(span)
-    for lane, found in lanes.items():
-        assert all(before.end_us == after.start_us for before, after in pairwise(found)), lane
-        there = [
-            step.time_us
-            for step in trace
-            if lane.partition("/")[0] in (step.frame or Frozen()).pods
-        ]
-        assert found[0].start_us == there[0]
-        assert found[-1].end_us >= there[-1]
-
-
 def test_a_timeline_has_a_lane_for_each_container() -> None:
     """The timeline can be restricted to one Pod; an unknown Pod is reported."""
     ax = views.container_timeline(_run("story"), pod="web")
-    assert [label.get_text() for label in ax.get_yticklabels()] == [
-        "web/pause",
-        "web/app",
-        "web/logs",
-    ]
+    assert "web/app: hangs at 30 s, SIGTERM at 41 s" in read_description(ax)
+    assert "cache" not in read_description(ax)
     titled = views.container_timeline(_run("story"), title="Three Pods")
     assert titled.get_title(loc="left") == "Three Pods"
     with pytest.raises(TimelineError, match="got the Pod 'db', expected one of web, cache, batch"):
@@ -205,17 +159,11 @@ def test_a_cpu_limit_is_seen_as_waiting() -> None:
 
 
 def test_requests_have_a_lane_of_their_own() -> None:
-    """The lane contains the number of served and of lost requests."""
+    """The lane counts the lost requests."""
     trace = _run("load and cable")
     ax = views.container_timeline(trace)
-    assert [label.get_text() for label in ax.get_yticklabels()] == [
-        "web/pause",
-        "web/app",
-        "web/logs",
-        "web/requests",
-    ]
     lost = sum(step.detail.lost for step in trace.where("requests"))
-    assert any(f"\n{lost} lost" in text.get_text() for text in ax.texts)
+    assert f"requests to web: {lost} lost" in read_description(ax)
 
 
 def test_another_run_is_refused() -> None:
@@ -233,11 +181,12 @@ def test_another_run_is_refused() -> None:
 @pytest.mark.parametrize(
     ("faults", "behavior", "title"),
     [
-        ((), "", "The pause container starts first, then the others"),
-        (("at 5s kill app",), "", "Containers start and end; the pause container keeps running"),
-        (("at 5s kill pause",), "", "A new pause container gives the Pod a new address"),
-        ((), "app: crashes at 2s", "After each crash, the kubelet waits longer"),
-        (("at 3s send web 50",), "app: hangs at 5s", "Requests are lost although"),
+        ((), "", "The Pod web is ready"),
+        (("at 5s kill app",), "", "The kubelet restarts app, but not the Pod. It exited with code"),
+        (("at 5s kill pause",), "", "The kubelet restarts app. The Pod has a new pause container"),
+        ((), "app: crashes at 2s", "The kubelet waits at least 40 s before it restarts app"),
+        (("at 3s send web 50",), "app: hangs at 5s", "Requests to web are lost"),
+        ((), "app: hangs at 5s", "app hangs, but still counts as ready"),
     ],
 )
 def test_the_title_of_a_chart_fits_its_run(
@@ -247,17 +196,4 @@ def test_the_title_of_a_chart_fits_its_run(
     manifest = "kind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: app, image: 'app:1'}]}"
     run = kubelet.simulate(f"apiVersion: v1\n{manifest}", behavior, faults=faults, duration_s=60)
     chart = kubelet.views.container_timeline(run, language="en")
-    assert chart.get_title(loc="left").startswith(title)
-
-
-def test_a_pod_does_not_list_the_events_of_a_similar_name() -> None:
-    """The events of web2 are not those of web, although its name begins in the same way."""
-    manifest = """
-{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: a, image: "a:1"}]}}
----
-{apiVersion: v1, kind: Pod, metadata: {name: web2}, spec: {containers: [{name: b, image: "lost:1"}]}}
-"""
-    trace = kubelet.simulate(manifest, "image lost:1: cannot be pulled", duration="5s")
-    view = Mock(trace=trace, beat=Mock(step=trace[-1]))
-    assert "Failed" in str(_list_recent_events(view, "web2"))
-    assert "Failed" not in str(_list_recent_events(view, "web"))
+    assert chart.get_title(loc="left").replace("\n", " ").startswith(title)

@@ -42,6 +42,11 @@ class ApiLink:
         self.recording = recording
         self._next_host = len(state.pods) + 2
 
+    def take_address(self) -> str:
+        """Return an address that no Pod has had yet."""
+        self._next_host += 1
+        return f"10.244.1.{self._next_host - 1}"
+
     # -- from the API server -----------------------------------------------------------------------
 
     def begin(self, pod: Pod, pod_ip: str) -> None:
@@ -127,8 +132,7 @@ class ApiLink:
         """Assign the next free address to a Pod with a new pause container, because its network is
         new.
         """
-        worker.move(f"10.244.1.{self._next_host}")
-        self._next_host += 1
+        worker.move(self.take_address())
         self.state.show(worker.pod.name, ip=worker.pod_ip)
 
     def _report_status(self, name: str, status: PodStatus) -> bool:

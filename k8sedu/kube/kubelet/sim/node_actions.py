@@ -4,10 +4,13 @@ one.
 
 from __future__ import annotations
 
+from functools import partial
 from shlex import split
 
+from k8sedu.defaults import get_defaults
 from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.sim.api_link import ApiLink, usual_behavior
+from k8sedu.kube.kubelet.sim.localhost import fetch_on_node
 from k8sedu.kube.kubelet.sim.node_state import PAUSE, NodeRunError, NodeState
 from k8sedu.kube.kubelet.sim.pictures import first_picture, update_process
 from k8sedu.kube.kubelet.sim.request_load import RequestLoad
@@ -38,6 +41,8 @@ class NodeActions:
         self.state = state
         self.api = api
         self.load = load
+        self._is_corrected = get_defaults().is_corrected
+        self._created = set[str]()
         self._undelivered: list[RunningLine] = []
         """The lines about which the kubelet learns when the node is reconnected."""
 
@@ -50,6 +55,9 @@ class NodeActions:
         if name in state.pictures:
             return refuse("exists")
         pod_ip = f"10.244.1.{list(state.pods).index(name) + 2}"
+        if name in self._created and self._is_corrected:  # only the name is the same
+            pod_ip = self.api.take_address()
+        self._created.add(name)
         state.pictures[name] = first_picture(pod, pod_ip)
         state.control.pods[name] = pod
         if not state.control.is_cut:
@@ -128,8 +136,9 @@ class NodeActions:
         worker, container = state.container(target)
         if not state.is_running(worker, container):
             return refuse("not_running")
+        fetch = partial(fetch_on_node, state) if self._is_corrected else None
         output = state.workers.execute(
-            worker.pod.metadata.uid, container, split(command), now_ms=state.now_ms
+            worker.pod.metadata.uid, container, split(command), now_ms=state.now_ms, fetch=fetch
         )
         self.api.recording.defer(
             "output",

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from matplotlib.axes import Axes
 
 from k8sedu.errors import K8sEduError
-from k8sedu.kube.kubelet.views.picture.description import describe_lanes
+from k8sedu.kube.kubelet.views.picture.description import describe_lanes, describe_notes
 from k8sedu.kube.kubelet.views.picture.headlines import (
     describe_event,
     split_caption,
@@ -141,7 +141,7 @@ def _draw_chart(
         language=language,
         theme=theme,
         unit_us=unit_us,
-        description=tuple(description),
+        description=(*description, *describe_notes(layout, period)),
         min_height_in=2.0,
     )
 

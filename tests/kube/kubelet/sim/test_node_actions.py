@@ -7,6 +7,7 @@ from support.pod_scripts import NODE_SCRIPTS, simulate_node
 from support.script_laws import check_record, check_record_lasts
 from support.user_scripts import examples
 
+from k8sedu.defaults import use_defaults
 from k8sedu.kube.kubelet.faults import CONTAINER, FAULTS
 from k8sedu.kube.kubelet.views import film, sentence
 from k8sedu.kube.lab.pod_questions import ask
@@ -93,7 +94,7 @@ def test_a_new_line_needs_only_its_declaration(monkeypatch):
     assert run.script[0].targets == ("web/app",)
     assert [mark.time_us for mark in film(run).marks if mark.icon == "key"] == [5_000_000]
     ax = run.plot()
-    assert {"fault/5000000", "command/6000000"} <= {line.get_gid() for line in ax.lines}
+    assert "jam at 5 s" in read_description(ax)
     assert "“jam app” has no effect" in read_description(ax)
     walkthrough = run.walkthrough([Say("It jams.", at="jam app")])
     assert walkthrough.film.frames[-1].kind == "jam"
@@ -105,10 +106,18 @@ def test_a_pod_that_is_gone():
     check_record(run)
     assert [line.reason for line in run.script[1:]] == 4 * ["not_on_node"]
     assert "web" not in str(ask(run, "get pods", run.duration_us).lines)
-    assert "A deleted Pod ends" in run.plot().get_title("left")
+    assert "The Pod web is gone" in run.plot().get_title("left")
 
 
 def test_a_pod_is_deleted_before_the_kubelet_hears_of_it():
     """It is removed once the node is back."""
     run = simulate_node("at 5s disconnect until 9s; at 6s create job; at 7s delete job")
     assert [step.actor for step in run.where("gone")] == ["job"]
+
+
+def test_a_new_pod_with_an_old_name_gets_a_new_address():
+    """With the defaults of 0.7.0, it keeps the address."""
+    script = ["at 5s delete web", "at 12s create web"]
+    assert simulate_node(script)[-1].frame.pods.web.ip == "10.244.1.4"
+    with use_defaults("0.7.0"):
+        assert simulate_node(script)[-1].frame.pods.web.ip == "10.244.1.2"

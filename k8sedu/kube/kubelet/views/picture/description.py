@@ -11,6 +11,7 @@ from k8sedu.kube.kubelet.views.picture.containers import KINDS, Clock, describe_
 from k8sedu.kube.kubelet.views.picture.lanes import name_probe
 from k8sedu.kube.kubelet.views.picture.layout import Layout, Row
 from k8sedu.kube.kubelet.views.picture.node import GAUGE_NAMES, describe_link, read_gauge
+from k8sedu.kube.kubelet.views.picture.notes import list_notes
 from k8sedu.kube.kubelet.views.picture.pod import DELETED, Action
 from k8sedu.kube.kubelet.views.picture.states import (
     CONDITIONS,
@@ -22,10 +23,12 @@ from k8sedu.kube.kubelet.views.picture.states import (
 from k8sedu.kube.kubelet.views.picture.texts import freeze_text
 from k8sedu.kube.kubelet.views.picture.volumes import describe_network, describe_volume, list_files
 from k8sedu.kube.kubelet.views.reasons import count_restarts
-from k8sedu.language import Words, join_with_and, say
+from k8sedu.language import Words, duration, join_with_and, say
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
+from k8sedu.stage.scenes.forms import Period
 from k8sedu.trace import Frozen
 
+MAX_NOTES = 12
 _TIME = attrgetter("time_us")
 
 
@@ -43,7 +46,9 @@ def describe_node(
             facts = (Fact(text), *map(Fact, frame.node.pressure))
             yield StateRow(GAUGE_NAMES[name], facts, "resources pod")
     if action.verb is not None:
-        target = join_with_and(action.containers or [action.pod])
+        target = join_with_and(
+            [f"{action.pod}/{name}" for name in action.containers] or [action.pod]
+        )
         text = say("{a} {b}", "{a} {b}", a=action.verb, b=target)
         yield StateRow("kubelet", (Fact(text),), "kubelet")
 
@@ -125,6 +130,19 @@ def describe_lanes(layout: Layout, frame: Frozen, time_us: int) -> Iterator[Stat
             )
             subject = say("lane of {a}/{b}", "{a}/{b} 的时间线", a=row.pod, b=row.container)
             yield StateRow(subject, facts, "timeline")
+
+
+def describe_notes(layout: Layout, period: Period) -> Iterator[StateRow]:
+    """Describe what is written above each lane in a period."""
+    history = layout.history
+    for row in (row for row in layout.rows if row.kind == "container"):
+        notes = list_notes(history.trace, history.tracks[row.pod, row.container].events, period)
+        facts = tuple(
+            Fact(say("{a} at {b}", "{b}时 {a}", a=note.words, b=duration(event.time_us)))
+            for event, note in notes[-MAX_NOTES:]
+        )
+        if facts:
+            yield StateRow(f"{row.pod}/{row.container}", facts, "timeline")
 
 
 def _describe_probe(layout: Layout, row: Row, time_us: int) -> Words:

@@ -13,7 +13,7 @@ from k8sedu.kube.kubelet.views.picture.history import History
 from k8sedu.kube.kubelet.views.picture.moments import CALM_US, STATUS, Moment
 from k8sedu.kube.kubelet.views.picture.states import read_condition, read_state
 from k8sedu.kube.kubelet.views.reasons import NOTHING, describe_restart_cause, describe_unreadiness
-from k8sedu.language import Words, as_bilingual, say, sentences
+from k8sedu.language import Words, as_bilingual, inflect, say, sentences
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen
 
@@ -149,6 +149,11 @@ def _describe_pod(history: History, moment: Moment, name: str, pod: Frozen) -> H
         title = say("The Pod {n} is not ready", "Pod {n} 未就绪", n=name)
         return Headline(title, describe_unreadiness(pod))
     title = say("The Pod {n} is ready", "Pod {n} 已就绪", n=name)
+    pods = history.trace[moment.last].expect_frame().pods
+    if len(pods) > 1:
+        ready = sum(other.is_ready for other in pods.values())
+        forms = "{a} of {b} Pods {are} ready", "{b} 个 Pod 中有 {a} 个就绪"
+        title = say(*forms, a=ready, b=len(pods), are=inflect(ready, "is", "are"))
     return Headline(
         title, _describe_last_restart(history, moment, name) if pod.restarts else NOTHING
     )

@@ -11,6 +11,7 @@ from typing import NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.kubelet.faults import SYSTEM
 from k8sedu.kube.kubelet.views.picture.moments import (
+    LINES,
     ROUTINE,
     STATUS,
     Moment,
@@ -134,14 +135,14 @@ class History:
                     self.tracks[pod, name].probes[probe].append(mark)
 
     def _assign_event(self, moment: Moment) -> None:
-        """Add an event to its containers. An event of a whole Pod goes to its first main one."""
-        if moment.pod not in self.pods:
-            return
-        containers = self.pods[moment.pod].containers
-        names = [name for name in moment.containers if name in containers]
-        first_main = next(name for name, spec in containers.items() if spec.kind == "main")
-        for name in names or [first_main]:
-            self.tracks[moment.pod, name].events.append(moment)
+        """Add an event to its containers. That of a Pod or the node goes to the first main one."""
+        is_about_node = moment.kind in LINES and not moment.pod
+        for pod in self.pods if is_about_node else self.pods.keys() & {moment.pod}:
+            containers = self.pods[pod].containers
+            names = [name for name in moment.containers if name in containers]
+            first_main = next(name for name, spec in containers.items() if spec.kind == "main")
+            for name in names or [first_main]:
+                self.tracks[pod, name].events.append(moment)
 
     @property
     def main_pod(self) -> str:

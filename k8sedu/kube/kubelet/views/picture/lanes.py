@@ -7,17 +7,16 @@ happens to it, is written above the lane. The probes below it count up to their 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import groupby
-from typing import NamedTuple
 
 from k8sedu.kube.kubelet.views.picture.curves import draw_memory_curve, draw_requests
 from k8sedu.kube.kubelet.views.picture.history import History, ProbeMark, Stretch, Track
 from k8sedu.kube.kubelet.views.picture.layout import ROW_HEIGHTS, Row
 from k8sedu.kube.kubelet.views.picture.moments import Moment
+from k8sedu.kube.kubelet.views.picture.notes import list_notes, rank_event
 from k8sedu.kube.kubelet.views.picture.states import CONDITIONS, SECOND_US, STATES
 from k8sedu.kube.kubelet.views.picture.texts import choose_text
 from k8sedu.kube.kubelet.views.reasons import PROBE_NAMES
-from k8sedu.language import Words, as_bilingual, say
+from k8sedu.language import Words, say
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.stage.layout.text_styles import body_text, bold_text, muted_text
 from k8sedu.stage.scenes.axis import NOTES, TimeAxis, since
@@ -30,33 +29,6 @@ NOTE_ROW = 17.0
 BAR = 18.0
 MIN_MARK_GAP = 7.0
 WITHOUT_BAR = ("", "waiting", "exited", "failed")
-
-
-class Note(NamedTuple):
-    """A word above a lane."""
-
-    words: Words
-    role: str
-    leans_left: bool = False
-    """Whether it ends something, and so stands to the left of its time."""
-
-
-NOTE_KINDS = {
-    "hangs": Note(Words("hangs", "卡死"), "vermillion"),
-    "oom": Note(as_bilingual("OOMKilled"), "vermillion", leans_left=True),
-    "sigkill": Note(as_bilingual("SIGKILL"), "vermillion"),
-    "evicted": Note(Words("evicted", "被驱逐"), "vermillion", leans_left=True),
-    **{kind: Note(as_bilingual(kind), "ink", leans_left=True) for kind in ("kill", "delete")},
-    **{kind: Note(as_bilingual(kind), "ink") for kind in ("fill", "break", "mend", "create")},
-    "sigterm": Note(as_bilingual("SIGTERM"), "orange"),
-    "prestop": Note(as_bilingual("preStop"), "orange"),
-    "crash": Note(Words("exit {code}", "退出码 {code}"), "vermillion", leans_left=True),
-    "restart": Note(Words("restart", "重启"), "orange", leans_left=True),
-    "completed": Note(Words("exit 0", "退出码 0"), "muted", leans_left=True),
-    "stopped": Note(Words("exit {code}", "退出码 {code}"), "muted"),
-}
-"""Kind of event → its note. If notes compete for room, the one that is listed first wins."""
-RANKS = {kind: rank for rank, kind in enumerate(NOTE_KINDS)}
 
 
 class Spots:
@@ -178,7 +150,7 @@ class Lanes:
             dashed=state.is_dashed,
             label=texts[0],
         )
-        text = next((text for text in texts if widest(text) + 2 <= width), None)
+        text = next((text for text in texts if widest(text) + 5 <= width), None)
         if text is not None:
             left = x + min((width - widest(text)) / 2, 6)
             opacity = since(self.axis.time_at(left + widest(text)))
@@ -224,19 +196,9 @@ class Lanes:
         self, prefix: str, events: list[Moment], y: float, spots: Spots
     ) -> Iterator[Shape]:
         axis = self.axis
-        visible = [
-            event
-            for event in events
-            if event.kind in NOTE_KINDS and axis.start_us <= event.time_us <= self._until_us
-        ]
-        chosen = [
-            event
-            for _, group in groupby(visible, key=lambda event: event.time_us)
-            for event in _choose_events(list(group))
-        ]
-        for event in sorted(chosen, key=lambda event: RANKS[event.kind]):
-            note = NOTE_KINDS[event.kind]
-            words = _write_note(event)
+        notes = list_notes(self._history.trace, events, (axis.start_us, self._until_us))
+        for event, note in sorted(notes, key=lambda pair: rank_event(pair[0])):
+            words = note.words
             x = round(axis.x(event.time_us), 1)
             width = widest(words)
             shape_id = f"{prefix}/note/{event.kind}/{event.time_us}/{event.last}"
@@ -332,23 +294,3 @@ def name_probe(kind: str, spec: Frozen) -> list[Words]:
 def _trace_cross(x: float, y: float, arm: float) -> str:
     side = 2 * arm
     return f"M{x - arm:.1f} {y - arm:g}l{side:g} {side:g}m0 {-side:g}l{-side:g} {side:g}"
-
-
-def _choose_events(events: list[Moment]) -> list[Moment]:
-    """Of the events of one instant, leave out those that another one implies."""
-    kinds = {event.kind for event in events}
-    implied = {"stopped"} if "sigterm" in kinds else set()
-    if "restart" in kinds:
-        implied |= {"sigterm", "stopped"}
-    if "kill" in kinds:
-        implied.add("crash")
-    return [event for event in events if event.kind not in implied]
-
-
-def _write_note(event: Moment) -> Words:
-    detail = event.beat.step.detail if event.beat else {}
-    if event.kind == "kill" and event.containers == ("pause",):
-        return as_bilingual("kill pause")
-    if event.kind == "break":
-        return as_bilingual(f"break {detail['probe']}")
-    return say(*NOTE_KINDS[event.kind].words, code=detail.get("exit_code", 0))

@@ -81,10 +81,9 @@ def draw_kubelet(layout: Layout, plan: PodPlan | None, action: Action) -> Iterat
         yield Label("kubelet/verb", middle, box.level - 13, action.verb, fill="text:orange")
         if names and not is_first:
             room = plan.frame.x - box.w - 6
-            text = choose_text(
-                [names, Words("several", "多个容器")][: len(action.containers)], room
-            )
-            yield Label("kubelet/target", middle, box.level + 14, text, fill="text:orange")
+            several = [Words("several", "多个容器")] if len(action.containers) > 1 else []
+            target = choose_text([as_bilingual(names), *several], room)
+            yield Label("kubelet/target", middle, box.level + 14, target, fill="text:orange")
     yield Line("kubelet/arrow", *ends, stroke="orange", width=2.5, arrow=True, layer=3)
 
 
