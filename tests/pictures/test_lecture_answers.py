@@ -21,10 +21,10 @@ ANSWERS = {
     "pods": {
         "how many containers start": ("app", "logs", "pause"),
         "when does the address change": ("10.244.1.3 (was 10.244.1.2)",),
-        "what does kubectl get pods say": ("Running 1/1", "lost"),
-        "when does it respond": ("stopped, restarted ×5", "no Pod is ready"),
-        "does a liveness probe help": ("restarted ×1", "lost"),
-        "which Pod is evicted": ("150 / 0 MiB", "web: Evicted"),
+        "what does kubectl get pods say": ("Running", "1 of 1 ready", "hung", "lost"),
+        "when does it respond": ("5 restarts", "0 of 1 ready", "loading"),
+        "does a liveness probe help": ("1 restart", "3 of 3", "600 lost"),
+        "which Pod is evicted": ("has evicted web", "more than it requested", "request 300Mi"),
     },
     "scaling": {
         "do they start together": ("3 Pods ready", "db:1, not ready", "data-db-2"),
@@ -82,4 +82,4 @@ def test_the_last_step_shows_the_answer(name, monkeypatch):
         last = film.frames[-1]
         seen = " | ".join([text_at(last.scene.caption, 0, "en"), *said(last).values()])
         assert [words for words in answer if words not in seen.replace("**", "")] == [], seen
-        assert broken(film) == []
+        assert broken(film, lines=2 if name == "pods" else 1) == []

@@ -374,6 +374,15 @@ class PodWorkers:
         if due_ms is not None:
             self._queue.put(uid, max(due_ms, now_ms))
             return
+        self._retire_worker(uid)
+
+    def release_gone(self, uid: str) -> None:
+        """Remove the worker of a Pod that is gone, without waiting for its next list."""
+        if uid in self.workers and self.workers[uid].stage == "finished":
+            self._retire_worker(uid)
+
+    def _retire_worker(self, uid: str) -> None:
+        worker = self.workers[uid]
         if self._queue.remove(uid) and worker.stage == "finished":
             self.files.drop("pod", uid)
             self.disk.drop(uid)

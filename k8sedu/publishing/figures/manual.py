@@ -7,6 +7,7 @@ from typing import Any
 
 from k8sedu import Say, Trace, Words, kube, raft
 from k8sedu.homework.judges.controllers import DEFINITION
+from k8sedu.kube.kubelet.story import HUNG_BEHAVIOR, HUNG_POD
 from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.export.formats import FORMATS, export_to_bytes
 from k8sedu.stage.export.options import Options
@@ -128,6 +129,12 @@ def rollout() -> str:
     return kube.simulate(commands, duration="15s").play().still("11.6s", language="en")
 
 
+def pod() -> str:
+    """Draw a Pod just after its liveness probe has had a container restarted."""
+    run = kube.kubelet.simulate(HUNG_POD, HUNG_BEHAVIOR, duration="32s")
+    return run.play().still("27s", language="en")
+
+
 def _reconcile(shop: Any, api: Any) -> None:
     for _ in range(shop["spec"]["size"] - len(api.list("Pod", owner=shop))):
         metadata = {"generateName": shop["metadata"]["name"] + "-"}
@@ -173,6 +180,7 @@ FIGURES: dict[str, Draw] = {
     "manual-partition.svg": add_svg_title("Raft: a server returns with a higher term", partition),
     "manual-situation.svg": add_svg_title("Raft: five logs, and who can be elected", situation),
     "manual-rollout.svg": add_svg_title("Kubernetes: a rolling update", rollout),
+    "manual-pod.svg": add_svg_title("Kubernetes: the kubelet restarts a container", pod),
     "manual-controller.svg": add_svg_title(
         "Kubernetes: a controller replaces deleted Pods", controller
     ),

@@ -132,8 +132,9 @@ class ApiLink:
         """Assign the next free address to a Pod with a new pause container, because its network is
         new.
         """
+        old_ip = worker.pod_ip
         worker.move(self.take_address())
-        self.state.show(worker.pod.name, ip=worker.pod_ip)
+        self.state.show(worker.pod.name, ip=worker.pod_ip, old_ip=old_ip)
 
     def _report_status(self, name: str, status: PodStatus) -> bool:
         """Report a Pod's status to the API server. Return whether the API server can be reached."""

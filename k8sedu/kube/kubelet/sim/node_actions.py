@@ -57,6 +57,7 @@ class NodeActions:
         pod_ip = f"10.244.1.{list(state.pods).index(name) + 2}"
         if name in self._created and self._is_corrected:  # only the name is the same
             pod_ip = self.api.take_address()
+            state.workers.release_gone(pod.metadata.uid)
         self._created.add(name)
         state.pictures[name] = first_picture(pod, pod_ip)
         state.control.pods[name] = pod

@@ -28,7 +28,7 @@ from k8sedu.stage.signatures import chart, cluster_chart
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
-HEADLINE_KINDS = ("evicted", "sigkill", "oom", "backoff", "restart", "lost", "gone")
+HEADLINE_KINDS = ("Evicted", "sigkill", "oom", "backoff", "restart", "lost", "gone")
 """The events that give a chart its title, the most important first."""
 
 

@@ -121,3 +121,10 @@ def test_a_new_pod_with_an_old_name_gets_a_new_address():
     assert simulate_node(script)[-1].frame.pods.web.ip == "10.244.1.4"
     with use_defaults("0.7.0"):
         assert simulate_node(script)[-1].frame.pods.web.ip == "10.244.1.2"
+
+
+def test_a_pod_can_be_created_as_soon_as_its_predecessor_is_gone():
+    """The old worker is still waiting for the kubelet's next list then."""
+    (gone,) = simulate_node(["at 5s delete web"]).where("gone")
+    run = simulate_node(["at 5s delete web", f"at {gone.time_ms + 1:.0f}ms create web"])
+    assert run[-1].frame.pods.web.status == "Running"

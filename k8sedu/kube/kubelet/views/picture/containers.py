@@ -16,7 +16,7 @@ from k8sedu.kube.kubelet.views.picture.states import (
 )
 from k8sedu.kube.kubelet.views.picture.texts import choose_text, measure_text
 from k8sedu.kube.kubelet.views.reasons import count_restarts
-from k8sedu.language import Words, as_bilingual, say
+from k8sedu.language import Words, as_bilingual, join_with_commas, say
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.stage.layout.text_styles import body_right, body_text, bold_text
 from k8sedu.stage.scenes.box import Box
@@ -123,13 +123,21 @@ def _list_extra_lines(plan: PodPlan, container: Frozen) -> Iterator[tuple[str, T
 
 def describe_memory(container: Frozen) -> list[Words]:
     """Return the forms of a text about a container's memory, with `{}` for the mebibytes."""
-    if not container.limit:
-        return [Words("uses {}Mi, no limit", "内存 {}Mi，没有限制"), Words("{}Mi", "{}Mi")]
-    limit = mebibytes(container.limit)
-    return [
-        Words(f"uses {{}}Mi, limit {limit}", f"内存 {{}}Mi，限制 {limit}"),
-        Words(f"{{}} of {limit}", f"{{}} / {limit}"),
-    ]
+    used = Words("uses {}Mi", "内存 {}Mi")
+    limit = Words("no limit", "没有限制")
+    shortest = as_bilingual("{}Mi")
+    if container.limit:
+        limit = say("limit {n}", "限制 {n}", n=mebibytes(container.limit))
+        shortest = say("{{}} of {n}", "{{}} / {n}", n=mebibytes(container.limit))
+    request = describe_request(container.request)
+    return [join_with_commas((used, request, limit)), join_with_commas((used, limit)), shortest]
+
+
+def describe_request(amount: int) -> Words:
+    """Return a memory request in words."""
+    if not amount:
+        return Words("no request", "没有请求")
+    return say("request {n}", "请求 {n}", n=mebibytes(amount))
 
 
 def _draw_memory(

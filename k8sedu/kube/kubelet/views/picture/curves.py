@@ -118,7 +118,7 @@ def _label_losses(prefix: str, reports: list[Step], axis: TimeAxis, y: float) ->
     for is_losing, group in groupby(reports, key=lambda step: bool(step.detail["lost"])):
         steps = list(group)
         end_us = steps[-1].time_us
-        text = say("{n} lost", "丢失 {n} 个", n=sum(step.detail["lost"] for step in steps))
+        text = say("{n:,} lost", "丢失 {n:,} 个", n=sum(step.detail["lost"] for step in steps))
         x = round(max(axis.x(end_us), axis.left + widest(text)), 1)
         if is_losing and x - widest(text) >= free_x:
             free_x = x + 6

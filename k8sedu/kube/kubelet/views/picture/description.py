@@ -7,7 +7,12 @@ from collections.abc import Iterator
 from operator import attrgetter
 
 from k8sedu.kube.kubelet.views.beat_context import mebibytes
-from k8sedu.kube.kubelet.views.picture.containers import KINDS, Clock, describe_memory
+from k8sedu.kube.kubelet.views.picture.containers import (
+    KINDS,
+    Clock,
+    describe_memory,
+    describe_request,
+)
 from k8sedu.kube.kubelet.views.picture.lanes import name_probe
 from k8sedu.kube.kubelet.views.picture.layout import Layout, Row
 from k8sedu.kube.kubelet.views.picture.node import GAUGE_NAMES, describe_link, read_gauge
@@ -61,6 +66,8 @@ def describe_pod(
     if pod is None:
         return StateRow(f"Pod {name}", (Fact(DELETED),), "pod")
     facts = [Fact(pod.status, "ready"), Fact(describe_readiness(pod)[0], "ready")]
+    if pod.reason and pod.reason != pod.status:
+        facts.append(Fact(pod.reason, "ready"))
     containers = pod.containers.values()
     if layout.is_node_short:
         facts.append(Fact(pod.qos, "resources"))
@@ -72,7 +79,8 @@ def describe_pod(
         if any(read_condition(container, clock.time_us) == "hung" for container in containers):
             facts.append(Fact(CONDITIONS["hung"]))
         if used := Amount.of(clock.step_us, *containers).at(clock.time_us):
-            facts.append(Fact(mebibytes(used), "resources"))
+            request = describe_request(sum(container.request for container in containers))
+            facts += [Fact(mebibytes(used), "resources"), Fact(request, "resources")]
     return StateRow(f"Pod {name}", tuple(facts), "pod")
 
 

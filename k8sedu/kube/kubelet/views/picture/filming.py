@@ -61,7 +61,7 @@ CHAPTERS = {
     "threshold": "eye",
     "backoff": "clock",
     "noimage": "alert",
-    "evicted": "alert",
+    "Evicted": "alert",
     "nodelost": "alert",
     "lost": "cross",
     "gone": "minus",

@@ -7,6 +7,7 @@ from bisect import bisect_right
 from operator import attrgetter
 from typing import NamedTuple
 
+from k8sedu.kube.kubelet.messages import NODE_IS_LOW
 from k8sedu.kube.kubelet.views.beats import before_and_after
 from k8sedu.kube.kubelet.views.captions import describe_beat
 from k8sedu.kube.kubelet.views.picture.history import History
@@ -15,6 +16,7 @@ from k8sedu.kube.kubelet.views.picture.states import read_condition, read_state
 from k8sedu.kube.kubelet.views.reasons import NOTHING, describe_restart_cause, describe_unreadiness
 from k8sedu.language import Words, as_bilingual, inflect, say, sentences
 from k8sedu.stage.scenes.text_metrics import fit
+from k8sedu.text.templates import values_of
 from k8sedu.trace import Frozen
 
 LASTING_EVENTS = {
@@ -50,9 +52,13 @@ def find_event(history: History, moment: Moment) -> Moment | None:
 def write_headline(history: History, moment: Moment, pod: str) -> Headline:
     """Return the headline of a moment. Without an event, it says how the open Pod is doing."""
     event = find_event(history, moment) or _find_lasting_event(history, moment, pod)
-    if event is not None:
-        return describe_event(history, event)
     pods = history.trace[moment.last].expect_frame().pods
+    if event is not None:
+        # An eviction is over in an instant, and its last steps must not hide its reason.
+        is_evicted = event.pod in pods and pods[event.pod].reason == "Evicted"
+        if is_evicted and event.kind in ("stopped", "failed"):
+            return _describe_eviction(event.pod, pods[event.pod])
+        return describe_event(history, event)
     if pod not in pods:
         return Headline(Words("The node has no Pods yet", "节点上还没有 Pod"))
     return _describe_pod(history, moment, pod, pods[pod])
@@ -130,7 +136,7 @@ def _find_lasting_event(history: History, moment: Moment, pod: str) -> Moment | 
 
 def _explains_pod(event: Moment, pod: Frozen) -> bool:
     if pod.phase in ("Succeeded", "Failed"):
-        return event.kind in (("evicted",) if pod.reason == "Evicted" else ("succeeded", "failed"))
+        return event.kind in ("succeeded", "failed")
     containers = (pod.containers.get(name) for name in event.containers or pod.containers)
     states = LASTING_EVENTS.get(event.kind, ())
     return any(container and read_state(container) in states for container in containers)
@@ -140,6 +146,8 @@ def _describe_pod(history: History, moment: Moment, name: str, pod: Frozen) -> H
     for container_name, container in pod.containers.items():
         if read_condition(container, moment.time_us) == "hung":
             return _describe_lasting_hang(container_name, container)
+    if pod.reason == "Evicted":
+        return _describe_eviction(name, pod)
     if pod.phase in ("Succeeded", "Failed") or pod.is_ending:
         title = say(
             "The Pod {n} is {status}", "Pod {n} 的状态是 {status}", n=name, status=pod.status
@@ -157,6 +165,22 @@ def _describe_pod(history: History, moment: Moment, name: str, pod: Frozen) -> H
     return Headline(
         title, _describe_last_restart(history, moment, name) if pod.restarts else NOTHING
     )
+
+
+def _describe_eviction(name: str, pod: Frozen) -> Headline:
+    title = say("The kubelet has evicted {n}", "kubelet 驱逐了 {n}", n=name)
+    shortage = values_of(NODE_IS_LOW, pod.message)
+    if shortage is None:
+        return Headline(title, as_bilingual(pod.message.strip()))
+    is_disk = shortage["resource"] == "ephemeral-storage"
+    resource = Words("disk space", "磁盘空间") if is_disk else Words("memory", "内存")
+    forms = "The node was low on {x}.", "节点的{x}不足。"
+    if shortage["consumers"]:
+        forms = (
+            "The node was low on {x}, and this Pod used more than it requested.",
+            "节点的{x}不足，而这个 Pod 的用量超过了请求。",
+        )
+    return Headline(title, say(*forms, x=resource))
 
 
 def _describe_lasting_hang(name: str, container: Frozen) -> Headline:

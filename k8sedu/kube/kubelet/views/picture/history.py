@@ -163,10 +163,7 @@ class History:
         position = bisect_right(
             self.notable, (moment.time_us, moment.last), key=attrgetter("time_us", "last")
         )
-        candidates = [
-            *(event.pod for event in self.notable[max(position - 1, 0) :][:1]),
-            *self.pods,
-        ]
+        candidates = [self.notable[position - 1].pod] if position else self.pods
         return next((name for name in candidates if self.created[name] <= moment.last), "")
 
     def check_pod(self, pod: str) -> None:

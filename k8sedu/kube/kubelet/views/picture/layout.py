@@ -38,6 +38,7 @@ MARGINS = {"page": 150.0, "slide": 146.0, "phone": 96.0}
 """The room for the kubelet and for the names of the lanes."""
 MAX_SLIDE_HEIGHT = 350.0
 """Up to this height, the letters on a slide are at least 20 px high."""
+MAX_STRETCH = 14.0
 ROW_HEIGHTS = {"container": 37.0, "probe": 27.0, "memory": 32.0, "node": 42.0, "requests": 42.0}
 IN_POD = (
     "emptyDir",
@@ -155,17 +156,22 @@ class Layout:
             self._arrange(parts, brevity)
             if self.height <= max_height:
                 break
+        if form.name == "slide":  # its lanes use some of the room that is left
+            self.height += max(min(form.height - self.height, MAX_STRETCH * len(self.rows)), 0)
 
     def _list_choices(self) -> Iterator[tuple[frozenset[str], int]]:
         parts = self.wishes.visible
         has_structure = "pod" in parts
-        yield from ((parts, brevity) for brevity in range(4 if has_structure else 1))
+        # A slide often asks which Pod is affected, so it has the lanes of all Pods or of none.
+        is_question = self.form.is_brief and len(self.history.pods) > 1
+        max_brevity = 2 if is_question else 3
+        yield from ((parts, brevity) for brevity in range(max_brevity + 1 if has_structure else 1))
         if self.form.is_brief and has_structure:
             has_files = any(step.expect_frame().get("files") for step in self.history.trace)
             for name in ("probes", "timeline") if has_files else ("volumes", "probes", "timeline"):
                 if name not in self.wishes.named:
                     parts -= {name}
-                    yield parts, 3
+                    yield parts, max_brevity
 
     def _arrange(self, parts: frozenset[str], brevity: int) -> None:
         history = self.history

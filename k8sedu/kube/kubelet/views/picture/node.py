@@ -34,7 +34,7 @@ VERBS = {
     "sigkill": as_bilingual("SIGKILL"),
     "backoff": Words("waits", "等待"),
     "restart": Words("restarts", "重启"),
-    "evicted": Words("evicts", "驱逐"),
+    "Evicted": Words("evicts", "驱逐"),
 }
 """Kind of moment → what the kubelet does in it."""
 GAUGE_NAMES = {

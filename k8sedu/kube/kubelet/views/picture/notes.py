@@ -31,7 +31,7 @@ NOTE_KINDS = {
     "hangs": Note(Words("hangs", "卡死"), "vermillion"),
     "oom": Note(as_bilingual("OOMKilled"), "vermillion", leans_left=True),
     "sigkill": Note(as_bilingual("SIGKILL"), "vermillion"),
-    "evicted": Note(Words("evicted", "被驱逐"), "vermillion", leans_left=True),
+    "Evicted": Note(Words("evicted", "被驱逐"), "vermillion", leans_left=True),
     "line": Note(as_bilingual("{line}"), "ink", leans_left=True),
     "sigterm": Note(as_bilingual("SIGTERM"), "orange"),
     "prestop": Note(as_bilingual("preStop"), "orange"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from k8sedu.kube.kubelet.views.picture.containers import Clock, draw_container
+from k8sedu.kube.kubelet.views.picture.containers import Clock, describe_request, draw_container
 from k8sedu.kube.kubelet.views.picture.layout import (
     HEADER,
     LINE,
@@ -18,7 +18,7 @@ from k8sedu.kube.kubelet.views.picture.states import Amount, describe_readiness,
 from k8sedu.kube.kubelet.views.picture.texts import choose_text, measure_text
 from k8sedu.kube.kubelet.views.picture.volumes import draw_network, draw_volumes
 from k8sedu.kube.kubelet.views.reasons import count_restarts
-from k8sedu.language import Words, as_bilingual, say
+from k8sedu.language import Words, as_bilingual, join_with_commas, say
 from k8sedu.stage.layout.text_styles import body_right, body_text, bold_text, muted_text
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.motion import Text
@@ -126,12 +126,18 @@ def _list_facts(
     if not is_open and any(read_condition(c, clock.time_us) == "hung" for c in containers):
         yield "hung", Words("hung", "卡死")
     yield "status", as_bilingual(pod.status)
+    if pod.reason and pod.reason != pod.status:
+        yield "status/reason", as_bilingual(pod.reason)
     if not is_open and (restarts := sum(container.restarts for container in containers)):
         yield "restarts", count_restarts(restarts)
     if "resources" in layout.parts:
         amount = Amount.of(clock.step_us, *containers)
         if not is_open and (amount.used or amount.growth):
-            yield "memory", amount.write(Words("{}Mi", "{}Mi"))
+            form = as_bilingual("{}Mi")
+            if layout.is_node_short:  # the request decides which Pod is evicted
+                request = describe_request(sum(container.request for container in containers))
+                form = join_with_commas((form, request))
+            yield "memory", amount.write(form)
         if layout.is_node_short:
             yield "qos", as_bilingual(pod.qos)
 

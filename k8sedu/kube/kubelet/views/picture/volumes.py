@@ -45,7 +45,10 @@ def describe_network(pod: Frozen) -> tuple[list[Words], Words]:
     if pod.get("has_host_network"):
         return [Words("the node's own network", "节点自己的网络")], as_bilingual("hostNetwork")
     forms = "one network: {ip} and localhost", "同一个网络：{ip} 和 localhost"
-    return [say(*forms, ip=pod.ip), as_bilingual(pod.ip)], holder
+    address = as_bilingual(pod.ip)
+    if old_ip := pod.get("old_ip"):
+        address = say("{new} (was {old})", "{new}（原为 {old}）", new=pod.ip, old=old_ip)
+    return [say(*forms, ip=address), address], holder
 
 
 def draw_network(plan: PodPlan, pod: Frozen, *, is_target: bool) -> Iterator[Shape]:
@@ -53,7 +56,7 @@ def draw_network(plan: PodPlan, pod: Frozen, *, is_target: bool) -> Iterator[Sha
     box = plan.network
     prefix = f"network/{plan.name}"
     texts, holder = describe_network(pod)
-    text = choose_text(texts, box.w - 2 * INSET)
+    text = choose_text(texts, box.w - 2 * INSET - (0 if plan.is_narrow else widest(holder) + INSET))
     stroke = "line" if pod.pause else "grey"
     shapes = (
         _draw_bar(prefix, box, "orange" if is_target else stroke, is_missing=not pod.pause),
