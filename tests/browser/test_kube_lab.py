@@ -105,6 +105,33 @@ def test_a_cluster_does_what_is_typed(in_lab: InLab) -> None:
     watched.no_failed_requests()
 
 
+def test_the_pod_lab_runs_and_takes_a_probe(in_lab: InLab) -> None:
+    """Time goes on, a click kills a container, and "Why?" explains its restart. A probe setting
+    starts the run over with the same script.
+    """
+    watched = in_lab("pod-lab.ipynb", "from k8sedu import kube\nkube.pod_lab()")
+    page = watched.page
+    page.locator(".player").scroll_into_view_if_needed()
+    page.evaluate(f"({PLAYER}).clock.speed = 5")
+    page.wait_for_function(f"() => {PLAYER}.clock.time > 11e6")  # beyond its first film
+    container = page.locator(".player [role=button][aria-label*='logs']").first
+    container.press("Enter")
+    click(page, "kill the process", role="menuitem")
+    line = page.locator(".script li code", has_text="kill web/logs")
+    line.wait_for()
+    page.locator(".player svg text", has_text="1 restart").first.wait_for()
+    container.press("Enter")
+    click(page, "Why?", role="menuitem")
+    page.locator(".why", has_text="kill").wait_for()
+    page.keyboard.press("Escape")
+    click(page, "Settings that start over")
+    page.get_by_role("checkbox", name="startup probe").check()
+    page.get_by_role("slider", name="startup: failureThreshold").wait_for()
+    page.get_by_text("started over with your script").wait_for()
+    assert line.count() == 1
+    watched.no_failed_requests()
+
+
 def test_a_deleted_pod_comes_back(in_lab: InLab) -> None:
     """The user deletes a Pod and continues the film: there are three again; the slider changes the
     desired number.

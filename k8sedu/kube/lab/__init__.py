@@ -8,6 +8,7 @@
 - `close_ups`: the pictures that the lab can show instead of the whole cluster
 - `reconciliation`: a single controller; `replicas_lab` opens it
 - `pods`: Pods on one node; `pod_lab` opens it
+- `pod_menus`, `pod_probes`, `pod_questions`: its menus, its probe settings and its kubectl
 - `following`: the pictures of one Pod, for `run.play("trees")` and `run.follow()`
 - `service_picture`: the routing of one Service, in a run or in a live cluster
 - `served`: a cluster for the real kubectl, and its live film; `serve` and `follow`

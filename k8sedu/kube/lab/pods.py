@@ -1,39 +1,54 @@
 """The live laboratory of Pods: write a manifest and the behavior of its containers. Then kill a
-process, fill the memory, break a probe, send more requests than a Pod can answer, or disconnect the
-node.
+process, fill the memory, change or break a probe, send more requests than a Pod can answer, or
+disconnect the node.
 
 Each action adds a line at the current time of the film, and the run continues from there. If you
-change the behavior, the same lines run again from the beginning; a different manifest starts a new
-run.
-
-The picture draws a Pod as a house and its containers as rooms, so their shapes and menus are called
-"house/POD" and "room/POD/CONTAINER".
+change the behavior or a probe, the same lines run again from the beginning; a different manifest
+starts a new run.
 
 Left out: everything beyond one node. `kube.lab` opens a whole cluster.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import NamedTuple
+from operator import attrgetter
+from typing import NamedTuple, Self
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.kubelet.faults import SYSTEM
 from k8sedu.kube.kubelet.sim import simulate
+from k8sedu.kube.kubelet.sim.manifest import read_pods
 from k8sedu.kube.kubelet.story import CALM, WEB
-from k8sedu.kube.kubelet.views.film import film
+from k8sedu.kube.kubelet.views.picture.layout import Wishes
+from k8sedu.kube.kubelet.views.picture.live import LiveFilm, draw_live_film
+from k8sedu.kube.kubelet.views.picture.parts import ALL_PARTS, PARTS
+from k8sedu.kube.lab import pod_menus
+from k8sedu.kube.lab.pod_probes import SETTINGS, change_probe, list_probe_settings
 from k8sedu.kube.lab.pod_questions import as_line, ask, is_question
-from k8sedu.language import Words
-from k8sedu.sim.faults import Fault
+from k8sedu.language import Words, say
+from k8sedu.limits import LAB_STEPS
+from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
+from k8sedu.sim.grammar import has_time, write_line
 from k8sedu.sim.outcomes import describe_outcome
 from k8sedu.sim.scenario import Scenario
-from k8sedu.stage.animation.document import Action, Button, Control, Document, Prompt, TextBox
-from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.shapes import Shape
-from k8sedu.stage.widgets.explore import Event, Explorer, opens, records_call
-from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions, fork
-from k8sedu.trace import Frozen, Trace
+from k8sedu.stage.animation.document import Button, Control, Document, Prompt, TextBox
+from k8sedu.stage.animation.script_panel import ListedLine, ScriptPanel
+from k8sedu.stage.scenes.parts import ALL, Names
+from k8sedu.stage.widgets.explore import Event, opens, records_call
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
+from k8sedu.stage.widgets.running_lab import (
+    EXTEND,
+    REMOVE,
+    LabActionError,
+    RunningLab,
+    change_panel,
+    read_number,
+)
+from k8sedu.stage.widgets.script_lab import MAX_FUTURES, STARTS_OVER, check_reach
+from k8sedu.stage.widgets.script_listing import list_outcomes
+from k8sedu.trace import Frozen, LineRecord, Trace
 
 SECOND_US = 1_000_000
 BEGIN_US = 10 * SECOND_US
@@ -48,33 +63,9 @@ RUN_DISCONNECTED_US = 300 * SECOND_US
 """The time for which the run continues after the node is disconnected, which is long enough for its
 Pods to be evicted.
 """
-OPENING_S = 10
-"""How many seconds the film plays when the laboratory opens."""
-CATCHING_UP_S = 2
-"""How many seconds the film takes to catch up with the output of a command."""
+LONGER_WAITS_US = {"fill": FILL_US, "disconnect": 60 * SECOND_US}
+"""A kind of line → how long the run lasts after it, if its effect takes longer than usual."""
 TITLE = Words("Your Pods on one node", "你在一个节点上的 Pod")
-WHAT_NOW = Words(
-    "**What next?** Click a container or a Pod, or type a command.",
-    "**接下来做什么？** 点击容器或 Pod，或输入命令。",
-)
-"""The caption of the last picture."""
-POD_MENU = (
-    Action("delete", Words("delete the Pod", "删除 Pod")),
-    Action("pause", Words("kill its pause container", "杀死它的 pause 容器")),
-    Action("send 50", Words("send it 50 requests/s", "每秒发 50 个请求")),
-    Action("send 200", Words("send it 200 requests/s", "每秒发 200 个请求")),
-    Action("send 0", Words("stop sending requests", "停止发送请求")),
-)
-CABLE_MENUS: dict[str, tuple[Action, ...]] = {
-    "kubelet": (Action("disconnect", Words("unplug the node's network cable", "拔掉节点的网线")),),
-    "kubelet/out": (Action("reconnect", Words("plug the cable back in", "接好网线")),),
-}
-"""Name of the kubelet's menu, which depends on whether the node is connected → its actions."""
-CONTAINER_MENU = (
-    Action("kill", Words("kill the process", "杀死进程")),
-    Action("fill", Words("fill its memory", "填满内存")),
-)
-MEND = Action("mend", Words("fix it", "修复它"))
 
 
 class Plan(NamedTuple):
@@ -85,6 +76,8 @@ class Plan(NamedTuple):
     memory: str
     lines: tuple[Fault, ...] = ()
     end_us: int = BEGIN_US
+    planned: tuple[Fault, ...] = ()
+    """The lines that were given with a time. An earlier action does not replace them."""
 
     @property
     def arguments(self) -> dict[str, str | float]:
@@ -97,10 +90,22 @@ class Plan(NamedTuple):
         }
 
     def then(self, line: Fault) -> Plan:
-        """Return the plan with a new line, which replaces everything after its time."""
-        longer_waits_us = {"fill": FILL_US, "disconnect": RUN_AFTER_ACTION_US + 15 * SECOND_US}
-        after_us = longer_waits_us.get(line.kind, RUN_AFTER_ACTION_US)
-        return self._replace(lines=fork(self.lines, line.at_us, line), end_us=line.at_us + after_us)
+        """Return the plan with a new line, which replaces the later ones that are not planned."""
+        kept = [old for old in self.lines if old.at_us <= line.at_us or old in self.planned]
+        return self.replace_lines([*kept, line])
+
+    def schedule(self, lines: Sequence[Fault]) -> Plan:
+        """Return the plan with more lines, which replace nothing."""
+        plan = self.replace_lines([*self.lines, *lines])
+        return plan._replace(planned=(*self.planned, *lines), end_us=max(plan.end_us, self.end_us))
+
+    def replace_lines(self, lines: Sequence[Fault]) -> Plan:
+        """Return the plan with other lines, and with enough time for the effect of the last one."""
+        ordered = tuple(sorted(lines, key=attrgetter("at_us")))
+        if not ordered:
+            return self._replace(lines=(), end_us=RUN_AFTER_ACTION_US)
+        after_us = LONGER_WAITS_US.get(ordered[-1].kind, RUN_AFTER_ACTION_US)
+        return self._replace(lines=ordered, end_us=ordered[-1].at_us + after_us)
 
 
 def run(plan: Plan) -> Trace:
@@ -114,9 +119,8 @@ def run(plan: Plan) -> Trace:
     )
 
 
-class PodLaboratory(Explorer):
-    """An interactive node with Pods. `trace` is the current run, for example for
-    `kube.kubelet.views.container_timeline`.
+class PodLaboratory(RunningLab):
+    """An interactive node with Pods. `trace` is the current run, for charts, tables and `explain`.
 
     >>> laboratory = pod_lab()
     >>> laboratory.type("kill app")
@@ -124,20 +128,37 @@ class PodLaboratory(Explorer):
     1
     """
 
+    occasional = tuple(SETTINGS)
+    future_us = RUN_AFTER_ACTION_US
+    extension_us = 20 * SECOND_US
+    min_slowdown = 0.25  # a back-off lasts for minutes, so idle time passes faster
+
     def __init__(self, plan: Plan, *, language: str | None = None) -> None:
         """Open the laboratory with running Pods."""
         self.language = language
         self.printed: str | Words = ""
+        """The output of the last command."""
         self._input_text = ""
         """The last line if it was invalid, so that you can correct it in the input field."""
-        self.history = History(plan, run)
-        opening = replace(self._build_film(), lasts_s=OPENING_S)
+        self._setup = plan.lines
+        self._wishes = Wishes(ALL_PARTS)
+        self._drawing: LiveFilm | None = None
+        self.history: History[Plan, Trace] = History(plan, run)
+        opening = change_panel(self.build_film(), opens_running=True)
         super().__init__(opening, self._handle_lab_event, is_story=True)
+        self._is_story = False  # the reader acts at the playhead, even during the opening film
+
+    # -- from Python -------------------------------------------------------------------------------
 
     @property
     def trace(self) -> Trace:
         """The current run."""
         return self.history.run
+
+    @property
+    def end_us(self) -> int:
+        """The time up to which the run was simulated."""
+        return self.history.done.end_us
 
     @property
     def scenario(self) -> Scenario:
@@ -147,23 +168,46 @@ class PodLaboratory(Explorer):
 
     @records_call
     def type(self, line: str) -> None:
-        """Run a line at the end of the run: "kill app", "fill app", "break app liveness", "mend
-        app", "delete web"; or a command that only reads, such as "logs web", which sets `printed`.
+        """Run a line at the end of the run, unless it has a time: "kill app", "fill app", "break
+        app liveness", "at 5s delete web"; or a command that only reads, such as "logs web", which
+        sets `printed`.
 
         Raises:
             K8sEduError: the line is not valid.
         """
-        end_us = self.history.done.end_us
-        if is_question(line):
-            self.show(self._run_line(line, end_us))
-            return
-        self.history.change(self.history.done.then(_parse_line(as_line(line), end_us)))
-        self.show(self._build_film(end_us, plays=True))
+        self._input_text = ""
+        run_line = self._answer_question if is_question(line) else self._add_line
+        self.show(run_line(line, self.end_us))
+
+    def show_parts(self, parts: Names | None = None, *, hide: Names | None = None) -> Self:
+        """Show only some parts of the picture from now on, as in `Trace.play`. Return the lab."""
+        visible = PARTS.choose(show=ALL if parts is None else parts, hide=hide or ())
+        self._wishes = Wishes(visible, PARTS.find_named(parts or ()))
+        picture = self.build_film()
+        self.film = replace(self.film, frames=picture.frames, phone=picture.phone)
+        return super().show_parts(parts, hide=hide)
+
+    def name_thing(self, shape: str) -> str:
+        """Return the name that a script and `explain` use for a shape."""
+        return pod_menus.name_thing(shape)
+
+    def continue_run(self, end_us: int) -> None:
+        """Simulate the run up to a later time, as a part of the last change."""
+        LAB_STEPS.check("the number of steps", len(self.film.frames))
+        self.history.amend(self.history.done._replace(end_us=max(end_us, self.end_us)))
+
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return a period of the run, with its version for slides."""
+        opening_us = max(start_us - (end_us - start_us) // 20, 0)
+        parts = sorted(self._wishes.visible)
+        return self.trace.play(parts=parts, start=opening_us / 1000, end=end_us / 1000).film
 
     # -- actions of the reader ---------------------------------------------------------------------
 
     def _handle_lab_event(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
+        if event.control == EXTEND:
+            return self.extend_run(read_number(event.value))
         plan = self.history.done
         self.printed = ""
         self._input_text = ""
@@ -171,110 +215,164 @@ class PodLaboratory(Explorer):
         now_us = min(event_ms * 1_000, plan.end_us)
         if event.control == UNDO.id:
             self.history.undo()
-            return self._build_film(now_us)
+            return self.build_film()
+        if event.control == REMOVE:
+            return self._remove_line(read_number(event.value))
         if event.control == "on":  # the button that continues the run
             self.history.change(plan._replace(end_us=plan.end_us + self._choose_run_length_us()))
-            return self._build_film(plan.end_us, plays=True)
-        if event.control == "behavior":
-            self.history.change(plan._replace(behavior=str(event.value)))
-            return self._build_film(0, plays=True)
-        if event.control == "manifest":
-            manifest = str(event.value)
-            self.history.change(
-                Plan(
-                    manifest,
-                    _filter_behavior(plan.behavior, manifest),
-                    plan.memory,
-                    end_us=RUN_AFTER_ACTION_US,
-                )
-            )
-            return replace(
-                self._build_film(0, plays=True), notice=describe_replaced_actions(len(plan.lines))
-            )
-        text = (
-            _click_to_command(event.action, event.shape or "") if event.action else str(event.value)
-        )
-        if event.is_playing and is_question(text):
-            # Answer for the end of the run, which sets `printed`, and let the film catch up.
-            self._run_line(text, plan.end_us)
-            return replace(self._build_film(now_us, plays=True), lasts_s=CATCHING_UP_S)
-        return self._run_line(text, now_us)
+            film = self.build_film()
+            # A running lab would take minutes to get there.
+            start_us = self.end_us if event.is_playing else plan.end_us
+            return replace(film, start=film.step_at(start_us), plays=True)
+        if event.control in {"behavior", "manifest", *SETTINGS}:
+            return self._change_setting(str(event.control), event.value)
+        if event.action:
+            return self._run_line(pod_menus.write_command(event.action, event.shape or ""), now_us)
+        return self._run_line(str(event.value or ""), now_us)
+
+    def _change_setting(self, setting: str, value: object) -> Document:
+        """Start the run over with another behavior, manifest or probe."""
+        old = self.history.done
+        if setting == "behavior":
+            plan = old._replace(behavior=str(value))
+        elif setting == "manifest":
+            behavior = _filter_behavior(old.behavior, str(value))
+            plan = Plan(str(value), behavior, old.memory, end_us=RUN_AFTER_ACTION_US)
+        else:
+            manifest = change_probe(old.manifest, old.behavior, setting, value)
+            # A line cannot break a probe that has been switched off.
+            lines = [line for line in old.lines if value or line.arguments.get("probe") != setting]
+            plan = old._replace(manifest=manifest).replace_lines(lines)
+        self.history.change(plan)
+        notice = describe_replaced_actions(len(old.lines) - len(plan.lines))
+        notice = notice or (STARTS_OVER if plan.lines else "")
+        return replace(self.build_film(), start=0, plays=True, notice=notice)
+
+    def _remove_line(self, number: int) -> Document:
+        plan = self.history.done
+        if not 1 <= number <= len(plan.lines):
+            forms = "The script has no line {n}.", "脚本没有第 {n} 行。"
+            raise LabActionError(say(*forms, n=number).in_())
+        self.history.change(plan._replace(lines=plan.lines[: number - 1] + plan.lines[number:]))
+        return self.build_film()
 
     def _run_line(self, text: str, now_us: int) -> Document:
         """Run a line at a point in time. If the line is not valid, the error appears next to the
         input field, where you can correct the line.
         """
+        run_line = self._answer_question if is_question(text) else self._add_line
         try:
-            if is_question(text):
-                answer = ask(self.trace, text, now_us)
-                self.printed = "\n".join(filter(None, (*answer.lines, answer.problem)))
-                self._input_text = text if answer.exit else ""
-                return self._build_film()
-            line = _parse_line(as_line(text), now_us)
-            replaced_count = sum(
-                planned_line.at_us > line.at_us for planned_line in self.history.done.lines
-            )
-            self.history.change(self.history.done.then(line))
+            return run_line(text, now_us)
         except K8sEduError as error:
             self.printed = str(error)
             self._input_text = text
-            return self._build_film()
-        self.printed = _find_exec_output(self.trace, line) or line.format(SYSTEM)
-        if (record := self.trace.script[-1]).is_futile:
-            self.printed = describe_outcome(SYSTEM, record).in_(self.language).replace("**", "")
-        return replace(
-            self._build_film(now_us, plays=True), notice=describe_replaced_actions(replaced_count)
-        )
+            return self.build_film()
+
+    def _answer_question(self, text: str, now_us: int) -> Document:
+        answer = ask(self.trace, text, now_us)
+        self.printed = "\n".join(filter(None, (*answer.lines, answer.problem)))
+        self._input_text = text if answer.exit else ""
+        return self.build_film()
+
+    def _add_line(self, text: str, now_us: int) -> Document:
+        """Add a line to the script, and return the film that plays to its effect."""
+        old = self.history.done
+        lines = read_faults(as_line(text), SYSTEM, start_us=now_us)
+        if not lines:
+            return self.build_film()
+        check_reach(max(line.at_us for line in lines), old.end_us + MAX_FUTURES * self.future_us)
+        first, *later = lines  # a line with `until` has a second part
+        if has_time(text):
+            plan = old.schedule(lines)
+        else:
+            _check_creation(old, first)
+            first = _choose_instant(old, first)
+            plan = old.then(first).schedule(later)
+        self.history.change(plan)
+        records = zip(plan.lines, self.trace.script, strict=True)
+        self.printed = self._describe_result(next(new for line, new in records if line is first))
+        replaced_count = len(old.lines) + len(lines) - len(plan.lines)
+        film = self._play_from(min(first.at_us, now_us))
+        return replace(film, notice=describe_replaced_actions(replaced_count))
+
+    def _describe_result(self, line: LineRecord) -> str:
+        """Return the output of an `exec` line, or why a line has no effect, or else the line."""
+        if line.is_futile:
+            return describe_outcome(SYSTEM, line).in_(self.language).replace("**", "")
+        steps = (self.trace[index] for index in line.steps)
+        outputs = [step.detail for step in steps if step.kind == "output"]
+        texts = [text for output in outputs for text in (output.text, output.error) if text]
+        return "\n".join(texts) or write_line(line.time_us, line.text)
 
     # -- the film ----------------------------------------------------------------------------------
 
-    def _build_film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
-        """Return the run as an interactive film that opens at `from_us`. If it is None, the film
-        keeps its current position.
-        """
-        document = film(self.trace, language=self.language)
-        menus = _build_menus(self.trace)
-        frames = [
-            frame._replace(scene=_attach_menus(frame.scene, menus)) for frame in document.frames
-        ]
-        frames[-1] = frames[-1]._replace(scene=replace(frames[-1].scene, caption=WHAT_NOW))
-        start = None
-        if from_us is not None:
-            # Playback starts at the first frame that is not earlier than `from_us`.
-            index = document.step_at(from_us - 1) + 1 if plays else document.step_at(from_us)
-            start = min(index, len(frames) - 1)
+    def build_film(self) -> Document:
+        """Return the film of the current run with its menus, controls and script."""
+        settings = tuple(self._list_settings())
+        panel = ScriptPanel(
+            lines=tuple(self._list_lines()),
+            settings=tuple(setting.id for setting in settings),
+            can_undo=self.history.can_undo,
+            can_continue=True,
+            min_slowdown=self.min_slowdown,
+        )
         return replace(
-            document,
-            frames=tuple(frames),
+            self._draw_run(),
             title=TITLE,
-            menus=menus,
-            controls=tuple(self._build_controls()),
-            plays=plays,
+            language=self.language,
+            menus=pod_menus.MENUS,
+            controls=(*self._list_controls(), *settings),
+            script=panel,
             source=self.scenario.format(),
             program=program(self.history.done),
-            start=start,
         )
+
+    def _draw_run(self) -> Document:
+        """Return the picture's film, which reuses the last one if the Pods are the same."""
+        before = self._drawing
+        parameters = self.trace.parameters
+        names = ("manifest", "behavior")
+        if before and any(before.run.parameters[name] != parameters[name] for name in names):
+            before = None
+        self._drawing = draw_live_film(
+            self.trace, self._wishes, pod_menus.add_menus, since_us=0, before=before
+        )
+        return self._drawing.document
+
+    def _play_from(self, time_us: int) -> Document:
+        """Return the film that starts at a time. A paused lab plays it up to its last key frame."""
+        film = self.build_film()
+        last = len(film.frames) - 1
+        start = min(film.steps_before(time_us), last)
+        keys = (step for step in range(last, start - 1, -1) if film.frames[step].is_key)
+        return replace(film, start=start, plays=True, until=next(keys, last))
 
     def _choose_run_length_us(self) -> int:
-        return (
-            RUN_DISCONNECTED_US
-            if _is_node_disconnected(self.trace[-1].frame)
-            else RUN_AFTER_ACTION_US
-        )
+        is_disconnected = self.trace[-1].expect_frame().node.is_cut
+        return RUN_DISCONNECTED_US if is_disconnected else RUN_AFTER_ACTION_US
 
-    def _build_controls(self) -> Iterator[Control]:
-        plan = self.history.done
+    def _list_lines(self) -> Iterator[ListedLine]:
+        for fault, line in zip(self.history.done.lines, self.trace.script, strict=True):
+            text = write_line(line.time_us, line.text)
+            outcomes = list_outcomes(SYSTEM, line)
+            yield ListedLine(line.time_us, text, outcomes, is_setup=fault in self._setup)
+
+    def _list_controls(self) -> Iterator[Control]:
         yield Prompt(
             id="command",
             label=Words("do", "操作"),
             value=self._input_text,
-            known=_suggest_commands(self.trace),
+            known=pod_menus.suggest_commands(self.trace),
             printed=self.printed,
             failed=bool(self._input_text),
         )
         seconds = self._choose_run_length_us() // SECOND_US
         yield Button("on", Words(f"run {seconds} s", f"运行 {seconds} 秒"))
         yield UNDO
+
+    def _list_settings(self) -> Iterator[Control]:
+        plan = self.history.done
+        yield from list_probe_settings(plan.manifest)
         yield TextBox(
             "behavior",
             Words("what the containers do (Ctrl+Enter runs it)", "容器做什么（Ctrl+Enter 运行）"),
@@ -287,6 +385,32 @@ class PodLaboratory(Explorer):
             plan.manifest,
             rows=16,
         )
+
+
+def _choose_instant(plan: Plan, line: Fault) -> Fault:
+    """Return a line, or the same line 1 ms later if only that has an effect. A line runs before
+    the kubelet's work of its instant, but a paused picture already shows that work.
+    """
+    for candidate in (line, line._replace(at_us=line.at_us + 1_000)):
+        trial = plan.then(candidate)
+        lines = tuple(old for old in trial.lines if old.at_us <= candidate.at_us)
+        trace = run(trial._replace(lines=lines, end_us=candidate.at_us + 1_000))
+        if not trace.script[-1].is_futile:
+            return candidate
+    return line
+
+
+def _check_creation(plan: Plan, line: Fault) -> None:
+    """Refuse to create a Pod that has run from the start, which would erase its past."""
+    if line.kind != "create":
+        return
+    name = line.arguments.pod
+    actions = (old for old in plan.lines if old.kind in {"create", "delete"})
+    first = next((old for old in actions if old.arguments.pod == name), None)
+    is_initial = first is None or (first.kind == "delete" and first.at_us > line.at_us)
+    if is_initial and name in read_pods(plan.manifest)[0]:
+        forms = "The Pod {n} already exists; delete it first.", "Pod {n} 已经存在，请先删除它。"
+        raise LabActionError(say(*forms, n=name).in_())
 
 
 def _filter_behavior(behavior: str, manifest: str) -> str:
@@ -306,86 +430,6 @@ def _filter_behavior(behavior: str, manifest: str) -> str:
     return "\n".join(matching_lines)
 
 
-def _find_exec_output(trace: Trace, line: Fault) -> str:
-    """Return the output of an `exec` line, or an empty string for any other line."""
-    if line.kind != "exec":
-        return ""
-    outputs = [step.detail for step in trace.where("output") if step.time_us == line.at_us]
-    return str(outputs[-1].text or outputs[-1].error) if outputs else ""
-
-
-def _parse_line(text: str, at_us: int) -> Fault:
-    return Fault.parse(f"at {at_us // 1_000} {text}", SYSTEM)
-
-
-def _click_to_command(action: str, shape: str) -> str:
-    """Return the command for a click.
-
-    >>> (
-    ...     _click_to_command("break readiness", "room/web/app"),
-    ...     _click_to_command("pause", "house/web"),
-    ...     _click_to_command("disconnect", "kubelet"),
-    ... )
-    ('break web/app readiness', 'kill web/pause', 'disconnect')
-    """
-    name = shape.partition("/")[2] if not shape.startswith("kubelet") else ""
-    verb, _, argument = action.partition(" ")
-    if action == "pause":
-        return f"kill {name}/pause"
-    return " ".join(filter(None, (verb, name, argument)))
-
-
-def _build_menus(trace: Trace) -> Mapping[str, tuple[Action, ...]]:
-    """Return the menus of all Pods and containers. The menu of a container includes its probes."""
-    kubelet_menus = {
-        "kubelet/out" if _is_node_disconnected(step.frame) else "kubelet" for step in trace
-    }
-    menus = {name: actions for name, actions in CABLE_MENUS.items() if name in kubelet_menus}
-    for pods in (step.frame.pods for step in trace if step.frame is not None):
-        for pod, pod_state in pods.items():
-            menus[f"house/{pod}"] = POD_MENU
-            for name, container in pod_state.containers.items():
-                break_actions = (
-                    Action(
-                        f"break {probe}", Words(f"break its {probe} probe", f"破坏 {probe} 探针")
-                    )
-                    for probe in container.probes
-                )
-                menus.setdefault(f"room/{pod}/{name}", (*CONTAINER_MENU, *break_actions, MEND))
-    return menus
-
-
-def _is_node_disconnected(frame: Frozen | None) -> bool:
-    return frame is not None and frame.node.is_cut
-
-
-def _attach_menus(scene: Scene, menus: Mapping[str, tuple[Action, ...]]) -> Scene:
-    """Return the scene with menus for Pods and containers."""
-
-    def attach_menu(shape: Shape) -> Shape:
-        return replace(shape, menu=shape.id) if shape.id in menus else shape
-
-    return replace(scene, shapes=tuple(map(attach_menu, scene.shapes)))
-
-
-def _suggest_commands(trace: Trace) -> tuple[str, ...]:
-    """Return lines that the input field suggests."""
-    pods = (trace[0].frame or Frozen(pods=Frozen())).pods
-    commands = ["get pods", "disconnect", "reconnect"]
-    for pod, pod_state in pods.items():
-        for name, container in pod_state.containers.items():
-            commands += [f"kill {pod}/{name}", f"fill {pod}/{name}", f"exec {pod}/{name} ls /"]
-            commands += [f"break {pod}/{name} {probe}" for probe in container.probes]
-        commands += [
-            f"kill {pod}/pause",
-            f"delete {pod}",
-            f"send {pod} 200",
-            f"describe pod {pod}",
-            f"logs {pod}",
-        ]
-    return tuple(commands)
-
-
 def program(plan: Plan) -> str:
     """Return a plan as a Python program."""
     lines = [line.format(SYSTEM) for line in plan.lines]
@@ -401,6 +445,7 @@ def program(plan: Plan) -> str:
 def pod_lab(
     manifest: str = WEB,
     behavior: str | None = None,
+    script: OneOrMoreFaults = (),
     *,
     memory: str = "1Gi",
     language: str | None = None,
@@ -411,12 +456,17 @@ def pod_lab(
         manifest: the Pods.
         behavior: the behavior of the Pods' containers, with one line per container, as in
             `kube.kubelet.simulate`.
+        script: the lines with which the lab opens, such as "at 5s kill app".
         memory: the memory of the node.
         language: "en" or "zh"; by default, the chosen language.
 
     Raises:
-        K8sEduError: a Pod or a behavior is not valid.
+        K8sEduError: a Pod, a behavior or a line is not valid.
     """
     if behavior is None:
         behavior = CALM if manifest == WEB else ""
-    return PodLaboratory(Plan(manifest, behavior, memory), language=language)
+    plan = Plan(manifest, behavior, memory)
+    if lines := read_faults(script, SYSTEM):
+        plan = plan.schedule(lines)
+        plan = plan._replace(end_us=plan.lines[-1].at_us + BEGIN_US)
+    return PodLaboratory(plan, language=language)

@@ -262,7 +262,7 @@ class ScriptLab(RunningLab):
             return None
         TaskLimits.of(self.card).check_lines(fault.kind for fault in faults)
         old = self.history.done
-        _check_reach(
+        check_reach(
             max(fault.at_us for fault in faults), old.end_us + MAX_FUTURES * self.future_us
         )
         first_us = min(fault.at_us for fault in faults)
@@ -381,7 +381,7 @@ class ScriptLab(RunningLab):
         return start.can_undo and self.history.change_count <= start.change_count
 
 
-def _check_reach(time_us: int, latest_us: int) -> None:
+def check_reach(time_us: int, latest_us: int) -> None:
     """Refuse a line for which the reader would have to wait while the lab draws the way there."""
     if time_us > latest_us:
         sentence = say(

@@ -9,11 +9,11 @@ from typing import Any
 import pytest
 
 from k8sedu import kube
+from k8sedu.errors import K8sEduError
 from k8sedu.kube.lab import PodLaboratory
 from k8sedu.kube.lab.pods import program
 from k8sedu.sim.scenario import parse
 from k8sedu.stage.animation.document import Prompt
-from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.widgets.explore import Event
 
 
@@ -39,36 +39,120 @@ def ends(laboratory: PodLaboratory) -> list[str]:
     return [step.detail.reason for step in laboratory.trace.where("exit")]
 
 
+def list_lines(laboratory: PodLaboratory) -> list[str]:
+    """Return the script as the panel shows it."""
+    assert laboratory.film.script is not None
+    return [line.text for line in laboratory.film.script.lines]
+
+
 def test_it_opens_with_a_pod_that_works(laboratory: PodLaboratory) -> None:
-    """The film starts at the end, where the user can act."""
+    """A program starts at the end of the film, and a reader watches the lab run."""
     assert laboratory.now_us == laboratory.film.frames[-1].time_us
-    assert laboratory.trace[-1].frame.pods.web.ready == "2/2"  # type: ignore[union-attr]  # the run has frames
+    assert laboratory.trace[-1].expect_frame().pods.web.ready == "2/2"
+    assert laboratory.film.script is not None
+    assert laboratory.film.script.opens_running
 
 
-def test_a_click_does_what_it_says(laboratory: PodLaboratory) -> None:
-    """Each action in each menu can be performed, and is recorded as a line that the user could have
-    typed.
-    """
-    for shape, actions in laboratory.film.menus.items():
-        for action in actions:
-            fresh = kube.pod_lab()
-            do(fresh, action=action.name, shape=shape)
-            assert not prompt(fresh).failed, prompt(fresh).printed
-            assert len(fresh.history.done.lines) == 1
-            assert fresh.trace.script[0].text in prompt(fresh).printed
+def test_time_passes_without_changing_the_past(laboratory: PodLaboratory) -> None:
+    """An extension belongs to the last action, so one undo takes back both."""
+    opening = laboratory.trace
+    laboratory.type("kill app")
+    before = laboratory.trace
+    do(laboratory, control="extend", value=90_000_000)
+    assert laboratory.trace.duration_us == 90_000_000
+    assert laboratory.trace.steps[: len(before) - 1] == before.steps[:-1]
+    laboratory.press("undo")
+    assert laboratory.trace == opening
 
 
-def test_everything_on_the_picture_with_a_menu_has_lines_in_it(laboratory: PodLaboratory) -> None:
-    """Each shape has the expected menu with at least one action, and each menu belongs to a
-    shape.
-    """
-    shown = {
-        shape.menu
-        for frame in laboratory.film.frames
-        for shape in walk(frame.scene.shapes)
-        if shape.menu
-    }
-    assert shown == set(laboratory.film.menus)
+def test_the_film_does_not_depend_on_how_the_run_grew(laboratory: PodLaboratory) -> None:
+    """After actions, an undo and a new behavior, the lab shows what a new one shows."""
+    for line in ("kill app", "break app liveness", "delete web"):
+        laboratory.type(line)
+    laboratory.press("undo")
+    laboratory.press("behavior", value="app: hangs at 70s")
+    laboratory.type("at 30s kill logs")
+    fresh = PodLaboratory(laboratory.history.done)
+    assert [frame.scene for frame in laboratory.film.frames] == [
+        frame.scene for frame in fresh.film.frames
+    ]
+
+
+def test_a_paused_lab_plays_until_the_effect(laboratory: PodLaboratory) -> None:
+    """It stops once the container is back, and not at the end of the run."""
+    do(laboratory, control="command", value="kill app")
+    shown = laboratory.on_screen(laboratory.pause_step)
+    assert shown.trace[-1].frame.pods.web.containers.app.restarts == 1
+    assert shown.now_us < 20_000_000
+
+
+def test_a_line_with_a_time_outlasts_earlier_actions() -> None:
+    """This holds for the opening script, for a typed line, and for the end of an `until`."""
+    laboratory = kube.pod_lab(script="at 30s kill logs")
+    laboratory.type("at 20s kill app")
+    do(laboratory, at_ms=8_000, control="command", value="disconnect until 12s")
+    do(laboratory, at_ms=9_000, control="command", value="send web 5")
+    assert list_lines(laboratory) == [
+        "at 8s disconnect",
+        "at 9s send web 5",
+        "at 12s reconnect",
+        "at 20s kill app",
+        "at 30s kill logs",
+    ]
+    assert not laboratory.film.notice
+
+
+def test_a_line_can_be_removed(laboratory: PodLaboratory) -> None:
+    """The rest of the script runs without it, and a wrong number changes nothing."""
+    laboratory.type("kill app")
+    laboratory.type("kill logs")
+    laboratory.press("remove_line", value=1)
+    laboratory.press("remove_line", value=2)
+    assert list_lines(laboratory) == ["at 55s kill logs"]
+    assert [step.actor for step in laboratory.trace.where("exit")] == ["web/logs"]
+
+
+def test_a_probe_setting_runs_the_script_again(laboratory: PodLaboratory) -> None:
+    """A lower threshold restarts the container sooner. Without the probe, its line goes too."""
+    laboratory.type("break app liveness")
+    (late,) = laboratory.trace.where("exit")
+    laboratory.press("liveness_threshold", value=1)
+    assert laboratory.trace.where("exit")[0].time_us == late.time_us - 10_000_000
+    laboratory.press("liveness", value=False)
+    assert (list_lines(laboratory), ends(laboratory)) == ([], [])
+    assert "1 later action" in str(laboratory.film.notice)
+
+
+def test_a_command_prints_its_output(laboratory: PodLaboratory) -> None:
+    """The prompt shows both the output and the errors of that command alone."""
+    laboratory.type("exec app touch /var/log/today")
+    laboratory.type("exec logs ls /in/today /in/tomorrow")
+    first, second = str(laboratory.printed).splitlines()
+    assert first == "/in/today"
+    assert "No such file" in second
+
+
+def test_parts_stay_hidden_after_an_action() -> None:
+    """`show_parts` brings them back."""
+    laboratory = kube.pod_lab(hide="volumes")  # type: ignore[call-arg]  # `opens` adds it
+    laboratory.type("kill app")
+    assert "emptyDir" not in laboratory.still(laboratory.pause_step)
+    assert "emptyDir" in laboratory.show_parts().still(laboratory.pause_step)
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("at 2h kill app", "too far ahead"),
+        ("kill nobody", "expected one of"),
+        ("create web", "already exists"),
+    ],
+)
+def test_a_program_gets_an_error(laboratory: PodLaboratory, line: str, message: str) -> None:
+    """The run stays as it was."""
+    with pytest.raises(K8sEduError, match=message):
+        laboratory.type(line)
+    assert list_lines(laboratory) == []
 
 
 def test_who_steps_back_forks(laboratory: PodLaboratory) -> None:
@@ -88,7 +172,7 @@ def test_who_steps_back_forks(laboratory: PodLaboratory) -> None:
 
 def test_without_a_limit_the_node_fills_up(laboratory: PodLaboratory) -> None:
     """The run is long enough to show which Pod is evicted."""
-    do(laboratory, action="fill", shape="room/web/logs")
+    do(laboratory, action="fill", shape="container/web/logs")
     assert [step.actor for step in laboratory.trace.where("event", reason="Evicted")] == ["web"]
 
 
@@ -123,9 +207,9 @@ def test_the_copies_give_the_same_run(laboratory: PodLaboratory) -> None:
         kube.kubelet.run_scenario(parse(laboratory.film.source)).digest()
         == laboratory.trace.digest()
     )
-    found: dict[str, Any] = {}
-    exec(program(laboratory.history.done), found)
-    assert found["trace"].digest() == laboratory.trace.digest()
+    names: dict[str, Any] = {}
+    exec(program(laboratory.history.done), names)
+    assert names["trace"].digest() == laboratory.trace.digest()
 
 
 CRASHES = """
@@ -191,11 +275,11 @@ def test_a_program_asks_as_the_reader_does(laboratory: PodLaboratory) -> None:
     assert laboratory.trace is before
 
 
-def test_while_the_film_plays_a_question_is_about_its_end() -> None:
-    """The first picture shows a Pod that is still starting."""
+def test_a_question_is_about_the_moment_on_screen() -> None:
+    """The lab keeps running, so it has no end that a question could be about."""
     laboratory = kube.pod_lab()
     laboratory.act(Event(0, 0, control="command", value="get pods", is_playing=True))
-    assert "2/2" in str(prompt(laboratory).printed)
+    assert "0/2" in str(prompt(laboratory).printed)
 
 
 def test_a_pointless_line_is_answered(laboratory: PodLaboratory) -> None:
