@@ -172,5 +172,5 @@ def test_a_replay_names_helm(playable: Playable) -> None:
     scenes = [frame.scene for frame in film(trace, since_s=task.begin_s).frames]
     assert not [scene for scene in scenes if "**kubectl**" in str(scene.caption)]
     scene = next(scene for scene in scenes if "**helm** creates" in str(scene.caption))
-    (label,) = (shape for shape in scene.shapes if shape.id == "part/kubectl/name")
-    assert "helm" in repr(label)
+    (client,) = (shape for shape in scene.shapes if shape.id == "part/kubectl")
+    assert client.label.en == "helm"

@@ -91,7 +91,7 @@ def test_a_replica_set_shows_its_template_and_its_strangers():
     script = [UPDATE.format("rs"), "at 20s label pod -l app=web app-"]
     run = simulate_story(build_workload("ReplicaSet", "web", replicas=1), script=script)
     for text in (read_headline(run, end="19s"), str(run.explain("rs/web", at="19s"))):
-        assert "keeps 1 Pod with another image" in " ".join(text.split())
+        assert "keeps 1 Pod whose image differs" in " ".join(text.split())
     film = run.walkthrough([Say("It lets go.", at="released")]).film
     texts = said(film.frames[-1])
     assert texts["owner/ReplicaSet/default/web/counts"] == "wants 1, has 0"

@@ -29,7 +29,7 @@ REPLICA_SET_FORMS = {
         "它先删除未就绪的 Pod，其次是副本较多的节点上的，再次是较新的。",
     ),
     "unlike": (
-        "{name} keeps {unlike_pods} with another image than its template",
+        "{name} keeps {unlike_pods} whose image differs from its template",
         "{name} 保留了 {unlike} 个镜像与模板不同的 Pod",
         "It only counts the Pods that match its selector, and uses the template only for new ones.",
         "它只统计匹配选择算符的 Pod，模板只用于新建的 Pod。",

@@ -25,6 +25,7 @@ from k8sedu.kube.views.cluster.picture.owners import (
     NO_OWNER,
     NOTHING,
     find_pod_owner,
+    is_silent,
     read_owner,
 )
 from k8sedu.kube.views.cluster.picture.problems import find_warning
@@ -254,7 +255,8 @@ def _count_pods(board: Board, workload: Workload, cause: Words) -> Situation:
         return Situation(PROGRESS, _describe_remains(frame, workload))
     is_counting = "replicas" in state
     is_calm = ready == len(counted) and not any(pod.state == MISSING for pod in row.pods)
-    if is_counting and is_calm and row.problem:
+    nodes = (frame.nodes.get(frame.pods[pod.key].node) for pod in counted)
+    if is_counting and is_calm and any(node and is_silent(node) for node in nodes):
         title = say("{x} still lists {pods} as ready", "{x} 仍认为 {pods} 就绪", **values)
     elif is_counting and is_calm:
         title = say("{x} has {pods} ready", "{x} 有 {pods} 就绪", **values)

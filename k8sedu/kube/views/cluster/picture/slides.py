@@ -134,7 +134,7 @@ def write_slide_caption(moment: Moment, headline: Headline, *, is_last: bool) ->
     is_event = bool(moment.steps) and not moment.decider and moment.kind not in {"command", "end"}
     if moment.kind == "violation":
         candidates = [sentence, shorten_to_bold_part(sentence)]
-    elif is_event or moment.caption:
+    elif is_event or (moment.caption and not is_last):
         candidates = [sentence, _keep_first_sentence(sentence)]
         if ":**" in sentence.en and not moment.caption:
             candidates.append(shorten_to_bold_part(sentence))

@@ -273,7 +273,9 @@ class Timeline:
             text = fit(label, min(max(next_x - x - 8, MIN_MARK_WIDTH), MAX_MARK_WIDTH))
             left = min(max(x - 2, free_x), axis.right - widest(text))
             if free_x <= left <= x + 16:
-                shapes.append(body_text(f"{shape_id}/text", left, y, text, fill="muted"))
+                # A text at the edge ends there, even in a font that is wider than estimated.
+                write, text_x = (body_right, axis.right) if left < x - 2 else (body_text, left)
+                shapes.append(write(f"{shape_id}/text", text_x, y, text, fill="muted"))
                 free_x = left + widest(text) + 8
             opacity = since(step.time_us)
             yield Group(shape_id, 0, 0, tuple(shapes), opacity=opacity, layer=NOTES, label=label)
