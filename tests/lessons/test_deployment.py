@@ -90,8 +90,8 @@ def test_percentages_are_rounded_as_kubernetes_rounds_them(attempt):
         (
             "pace",
             {
-                "allows one more": "4 Pods, at most 5",
-                "one fewer": "4 available, at least 3",
+                "how many extra": "4 Pods, at most 5",
+                "may be unready": "4 available, at least 3",
                 "makes five": "5 Pods, at most 5",
                 "needs only three": "4 available, at least 3",
                 "before any new one": "4 Pods, at most 5; 3 available, at least 3",
