@@ -7,7 +7,7 @@ from support.running_labs import Reader
 from timing.clocks import cpu_s, in_units
 from timing.goals import Target
 
-from k8sedu import borg, etcd, raft, scheduler, service
+from k8sedu import borg, etcd, kube, raft, scheduler, service
 
 pytestmark = pytest.mark.bench
 
@@ -24,6 +24,7 @@ LABS = {
     "borg.lab": (borg.lab, ["usage web 100%", "usage web 20%"]),
     "scheduler.lab": (scheduler.lab, ["cordon n1", "uncordon n1"]),
     "service.lab": (service.lab, ["unready web-1", "ready web-1"]),
+    "kube.lab": (kube.lab, ["scale deploy web --replicas=4", "scale deploy web --replicas=3"]),
 }
 """A lab → how to open it, and lines that leave its system as healthy as it was."""
 

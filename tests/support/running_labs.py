@@ -25,7 +25,8 @@ class Reader:
 
     def type(self, line):
         """Type a line, and return the error, if any."""
-        return self.send(control="script", value=line)
+        has_terminal = any(control.id == "command" for control in self.lab.film.controls)
+        return self.send(control="command" if has_terminal else "script", value=line)
 
     def watch(self, seconds):
         """Let the lab play at the default speed."""
