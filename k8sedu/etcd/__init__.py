@@ -39,6 +39,7 @@ if TYPE_CHECKING:
     from k8sedu.etcd.lab import follow as follow
     from k8sedu.etcd.lab import lab as lab
     from k8sedu.etcd.lab import lease_lab as lease_lab
+    from k8sedu.etcd.lab import member_lab as member_lab
     from k8sedu.etcd.lab import request_lab as request_lab
     from k8sedu.etcd.lab import term_lab as term_lab
     from k8sedu.etcd.revision import Revision as Revision

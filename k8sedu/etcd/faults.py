@@ -66,7 +66,10 @@ _SENDER = re.compile(r"([^\W\d][\w.-]*)\s*[:：]\s*(.*)")
 def crash(world: Cluster, *, node: str) -> Outcome:
     """Crash a member, which keeps its disk, or a client, which disappears silently."""
     if node not in world.people:
-        world.members[node].write_database(now_us=world.now_us)
+        member = world.members[node]
+        # Before its correction, the model let a member that was down already save its database.
+        if member.status != "stopped" or not world.is_corrected:
+            member.write_database(now_us=world.now_us)
         return servers.crash.do(world, node=node)
     status = world.people[node].status
     # Before its correction, the model could not crash a paused client.

@@ -10,7 +10,7 @@ from typing import Annotated, NotRequired, TypedDict, cast
 
 from k8sedu.etcd.frames import StoreFrame
 from k8sedu.etcd.txn_trace import Account
-from k8sedu.raft.frames import ClientFrame, MessageFrame, NodeFrame
+from k8sedu.raft.frames import ClientFrame, MessageFrame, NodeFrame, Row
 from k8sedu.trace import Step
 
 BATCH_US = 100_000
@@ -32,12 +32,14 @@ class LeaseFrame(TypedDict):
 
 
 class WalCounts(TypedDict):
-    """How much a member has written to its write-ahead log."""
+    """What a member has written to its write-ahead log. Runs up to 0.7.0 have only the counts."""
 
     records: int
     entries: int
     snapshots: int
     since_snapshot: Annotated[int, "the records that a restart would read"]
+    log: NotRequired[Annotated[tuple[Row, ...], "the entries on disk after the snapshot"]]
+    snapshot_index: NotRequired[Annotated[int, "the last entry of the snapshot on disk"]]
 
 
 class MemberFrame(NodeFrame):

@@ -93,7 +93,10 @@ CLUSTER = Verbs(
             table=f"{_VIEWS}.run_tables:request_table",
             lab="k8sedu.etcd.lab.requests:RequestLaboratory",
         ),
-        "member": View(animation=f"{_VIEWS}.member.film:member_film"),
+        "member": View(
+            animation=f"{_VIEWS}.member.film:member_film",
+            lab="k8sedu.etcd.lab.member:MemberLaboratory",
+        ),
         "txn": _TXN,
         "watches": View(chart=f"{_VIEWS}.term_revision.timelines:watch_chart"),
         **SHARED,

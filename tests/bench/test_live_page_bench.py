@@ -38,6 +38,7 @@ IN_SMALL = None
 FIRST_CLICKS: dict[str, dict[str, object]] = {
     "raft.lab": {"action": "stop", "shape": "node/n5"},
     "etcd.lab": {"control": "command", "value": "put /a 1"},
+    "etcd.member_lab": {"control": "write"},
     "etcd.request_lab": {"control": "stop_leader"},
     "etcd.term_lab": {"control": "stop_leader"},
     "etcd.lease_lab": {"control": "stop_leader"},

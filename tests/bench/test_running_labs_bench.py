@@ -20,6 +20,7 @@ LABS = {
     "etcd.term_lab": (etcd.term_lab, ["crash n2", "restart n2"]),
     "etcd.lease_lab": (etcd.lease_lab, ["crash n2", "restart n2"]),
     "etcd.request_lab": (etcd.request_lab, ["crash n2", "restart n2"]),
+    "etcd.member_lab": (etcd.member_lab, ["crash n2", "restart n2"]),
     "a cluster's trees": (lambda: etcd.simulate("put a 1").lab("trees"), ["put b 1", "delete b"]),
     "borg.lab": (borg.lab, ["usage web 100%", "usage web 20%"]),
     "scheduler.lab": (scheduler.lab, ["cordon n1", "uncordon n1"]),

@@ -189,6 +189,24 @@ def test_showing_a_pod_costs_at_most_five_line_charts(expect: Expect) -> None:
     expect(measure, {"showing a recorded Pod / a line chart": Target(goal=5, bound=5)}, turns=5)
 
 
+def test_showing_a_members_outage_costs_at_most_five_line_charts(expect: Expect) -> None:
+    """The run is recorded already. It is the first one of the lesson on the write-ahead log."""
+    script = """
+    at 0 timeout n1; at 0.2s c1: put sold 40; at 0.5s c1: put sold 41; at 1s c1: put sold 42
+    at 1.06s crash n1 n2 n3; at 2s restart n1 n2 n3; at 4s c1: get sold
+    """
+
+    def measure() -> float:
+        run = etcd.simulate(script, duration="4.5s", disk_ms=10)
+        with redirect_stdout(io.StringIO()):
+            show_s = cpu_s(lambda: DisplayFormatter().format(run.play("member")))
+        return show_s / cpu_s(draw_line_chart)
+
+    for _ in range(WARM_UPS):
+        measure()
+    expect(measure, {"showing a member's outage / a line chart": Target(goal=5, bound=5)}, turns=5)
+
+
 @pytest.mark.parametrize("name", ["fencing", "a busy run"])
 def test_requests_cost_at_most_twice_the_terms(expect: Expect, name: str) -> None:
     """The animations are drawn as for a notebook, and the charts are rendered to PNG."""

@@ -32,6 +32,7 @@ LATER: dict[str, Act] = {
     "raft.lab": {"control": "stop_leader"},
     "etcd.lab": {"control": "command", "value": "put /b 2"},
     "etcd.lease_lab": {"control": "stop_leader"},
+    "etcd.member_lab": {"control": "write"},
     "etcd.request_lab": {"control": "stop_leader"},
     "etcd.term_lab": {"control": "stop_leader"},
     "docker.lab": {"control": "host"},

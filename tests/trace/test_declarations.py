@@ -144,7 +144,7 @@ def test_mypy_finds_a_misspelled_field_in_the_views_of_each_system(tmp_path: Pat
     """Each misspelling is an error. To save minutes, mypy reads only these views and the types."""
     planted = {
         "raft/views/election/details.py": ('["commit_index"]', '["comit_index"]'),
-        "etcd/views/member/scene.py": ('["consistent_index"]', '["consistant_index"]'),
+        "etcd/views/member/beats.py": ('["consistent_index"]', '["consistant_index"]'),
         "borg/views/cell_scene.py": (".is_rebuilding", ".is_rebilding"),
         "kube/scheduler/views/run_board.py": (".unschedulable", ".unschedulabel"),
         "kube/proxy/views/runs/routing.py": (".is_ready", ".is_redy"),

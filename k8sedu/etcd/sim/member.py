@@ -68,11 +68,13 @@ class Wal(Storage):
     snapshots.
     """
 
-    __slots__ = ("entries_written", "records", "records_since_snapshot", "snapshots")
+    __slots__ = ("entries_written", "records", "records_since_snapshot", "rows", "snapshots")
 
     def __init__(self, snapshot: Snapshot) -> None:
         super().__init__(snapshot)
         self.records = self.records_since_snapshot = self.entries_written = self.snapshots = 0
+        self.rows: tuple[Entry, ...] = ()
+        """The entries in the last frame."""
 
     def save(self, ready: Ready, *, rules: Rules = ALL_RULES) -> None:
         """Write a Ready and count its records."""
@@ -91,13 +93,20 @@ class Wal(Storage):
         super().compact(snapshot)
         self._note_snapshot()
 
-    def take_frame(self) -> Frozen:
-        """Return the number of records written, and of those that a restart would read."""
+    def take_frame(self, in_memory: tuple[Entry, ...] = ()) -> Frozen:
+        """Return the number of records written, and what a restart would read. Usually that is the
+        log `in_memory`, and the frame then shares it.
+        """
+        if len(self.rows) != len(self.entries) or list(self.rows[-1:]) != self.entries[-1:]:
+            rows = tuple(self.entries)
+            self.rows = in_memory if rows == in_memory else rows
         return Frozen(
             records=self.records,
             entries=self.entries_written,
             snapshots=self.snapshots,
             since_snapshot=self.records_since_snapshot,
+            log=self.rows,
+            snapshot_index=self.snapshot.index,
         )
 
     def _note_snapshot(self) -> None:
@@ -292,7 +301,7 @@ class Member(Server):
             database_index=self.database_index,
             is_primary=is_primary,
             leases=_build_lease_frames(self),
-            wal=self.wal.take_frame(),
+            wal=self.wal.take_frame(self.cached_log),
             watchers=_list_watcher_rows(self) if is_up else (),
         )
 

@@ -3,8 +3,8 @@ anything.
 
 - `play`: the animation of any run: the two trees of a store, the members of a cluster, the inside
   of one member, term and revision, leases, or transactions
-- `member_scene`: one member from the inside: API, Raft, store, log and database, and the path of a
-  request through them
+- `member_scene`: one member from the inside: its Raft log and store in memory, and its WAL,
+  database and snapshot on disk
 - `txn_card`: a transaction with if, then and else, and the values that its comparisons saw
 - `term_revision_timeline`, `watch_lanes`, `lease_timeline`, `keep_alive_bars`: matplotlib charts;
   each takes `ax=` and returns Axes

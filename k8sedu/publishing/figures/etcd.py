@@ -15,7 +15,6 @@ from k8sedu.etcd.lab.leases import simulate_lease_plan
 from k8sedu.etcd.lab.store import SCENES
 from k8sedu.etcd.sim.replay import run_commands
 from k8sedu.etcd.views.api_scene import Call, Card, api_scene
-from k8sedu.etcd.views.member.routes import A_WRITE
 from k8sedu.etcd.views.requests.film import request_film
 from k8sedu.etcd.views.term_revision.scene import term_revision_scene
 from k8sedu.language import Words
@@ -299,22 +298,18 @@ def _make_other_cards(server: etcd.Server) -> Iterator[Card]:
     )
 
 
+MEMBER_WRITES = """
+at 0 timeout n1; at 0.2s c1: put a 1; at 0.4s c1: put b 2; at 0.6s c1: put a 3; at 0.8s snapshot n1
+at 0.9s c1: delete b; at 1.1s c1: put c 4; at 1.3s slow_disk n2 takes 30; at 1.3s slow_disk n3 takes 30
+at 1.3s c1: put a 5; at 1.35s c1: put b 6
+"""
+
+
 def member(language: str) -> str:
-    """Draw the path of a write through the leader of a cluster, at the moment when it has been
-    applied.
-    """
-    step = [step for step in cluster() if step.kind == "put" and step.actor == "n1"][5]
-    caption = Words(
-        "**WAL first:** an entry is committed when a majority has it on disk; then the store"
-        " applies it. The database may lag behind.",
-        "**先写 WAL：** 多数成员落盘之后条目才算提交，然后由存储应用。数据库可以落后。",
-    )
-    scene = views.member_scene(step.expect_frame(), "n1", A_WRITE, caption=caption)
-    return still(
-        scene,
-        title=Words("Inside a member: WAL, Raft and storage", "成员内部：WAL、Raft 与存储"),
-        language=language,
-    )
+    """Draw a leader whose newest entry is in its own WAL, but not yet in a majority."""
+    run = etcd.simulate(MEMBER_WRITES, duration="1.37s", disk_ms=5, catch_up_entries=2)
+    scene = [frame.scene for frame in views.member_film(run).frames if frame.kind == "fsync"][-1]
+    return still(scene, title=scene.title, language=language)
 
 
 WAL = (
@@ -362,10 +357,11 @@ FIGURES: dict[str, Draw] = {
     ),
     "etcd-api-zh.svg": add_svg_title("etcd API 的各种请求及其答复", partial(api, "zh")),
     "etcd-member.svg": add_svg_title(
-        "The path of a write through a member: API, Raft, WAL, store", partial(member, "en")
+        "The memory and the disk of a member: Raft log, store, WAL, database, snapshot",
+        partial(member, "en"),
     ),
     "etcd-member-zh.svg": add_svg_title(
-        "一次写入经过成员的 API、Raft、WAL 与存储", partial(member, "zh")
+        "成员的内存与磁盘：Raft 日志、存储、WAL、数据库与快照", partial(member, "zh")
     ),
     "etcd-wal.svg": add_svg_title(
         "A write-ahead log as records and bytes, with a torn tail", partial(wal, "en")

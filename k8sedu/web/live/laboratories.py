@@ -33,6 +33,7 @@ LABORATORIES = (
     "protocol.lab",
     "etcd.lease_lab",
     "etcd.term_lab",
+    "etcd.member_lab",
     "etcd.request_lab",
     "docker.lab",
     "mesos.lab",

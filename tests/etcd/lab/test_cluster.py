@@ -18,7 +18,7 @@ at 0.5s alice: put /jobs/a up lease 7
 at 0.6s alice: keep 7
 at 0.8s bob: put n1 2
 """
-in_every_view = pytest.mark.parametrize("view", ["terms", "leases", "requests", "trees"])
+in_every_view = pytest.mark.parametrize("view", ["terms", "leases", "requests", "trees", "member"])
 
 
 def open_lab(view, **options):

@@ -1,34 +1,91 @@
-"""A film of one member: the path of a request, the contents of its disk, and what remains after a
-crash.
-
-Each step inside the member is a separate frame, while the film of all members combines the steps of
-one moment.
-
-Left out: heartbeats, votes, and the steps of other members.
-"""
+"""The animation of one member: how a write reaches its disk, and what remains after a crash."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Literal
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Sequence
+from functools import cache, partial
+from operator import attrgetter
 
 from k8sedu.errors import K8sEduError
-from k8sedu.etcd.run_frames import BATCH_US, cluster_frame_of
-from k8sedu.etcd.views.member.lecture import member_lecture
-from k8sedu.etcd.views.member.routes import APPLIED, StepRoute, route_of
-from k8sedu.etcd.views.member.scene import member_scene
+from k8sedu.etcd.run_frames import cluster_frame_of
+from k8sedu.etcd.views.leadership import KINDS, read_incident
+from k8sedu.etcd.views.member.beats import POWER, Beat, History
+from k8sedu.etcd.views.member.headlines import narrate
+from k8sedu.etcd.views.member.layout import Sheet, choose_pitch
+from k8sedu.etcd.views.member.moments import spell_entry
+from k8sedu.etcd.views.member.parts import PARTS, ROWS
+from k8sedu.etcd.views.member.scene import Picture
+from k8sedu.etcd.views.requests.film import SLIDE_WIDTH
 from k8sedu.etcd.views.source import scenario_text
 from k8sedu.language import Words, say
-from k8sedu.raft.views.words import ROLE_NAMES, term_role
-from k8sedu.stage.animation.document import Band, Document, Frame, Jump, Legend, Mark
-from k8sedu.stage.animation.frame_progress import collect_frames
-from k8sedu.stage.signatures import animation
-from k8sedu.trace import Step, Trace
+from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Jump, Legend, Mark
+from k8sedu.stage.animation.lecture import defer_lecture
+from k8sedu.stage.animation.story import Point, Role, choose_steps
+from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form, Staging
+from k8sedu.stage.scenes.text_metrics import widest
+from k8sedu.stage.signatures import PageTheme, animation
+from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
+
+BY_TIME = attrgetter("time_us")
+ALL_ROWS = frozenset(ROWS)
+ROLES: dict[str, Role] = {
+    **dict.fromkeys(KINDS, "line"),
+    **dict.fromkeys(("client_reply", "client_gives_up", "replay", "violation"), "outcome"),
+    **dict.fromkeys(("snapshot", "snapshot_installed"), "outcome"),
+    "start": "opening",
+    "end": "ending",
+}
+"""An event → its role in the story; the others are details."""
+JUMPS = (
+    (Words("next request", "下个请求"), Words("request", "请求"), {"client_request"}),
+    (Words("next applied entry", "下个应用的条目"), Words("applied", "应用"), {"apply", "replay"}),
+    (Words("next fault", "下个故障"), Words("fault", "故障"), POWER),
+)
+LEGEND = (
+    Legend(Words("a committed entry", "已提交的条目"), role="blue"),
+    Legend(Words("dashed: an entry that is not committed", "虚线：未提交的条目"), role="orange"),
+    Legend(Words("an entry that a snapshot covers", "快照已涵盖的条目"), hollow=True),
+    Legend(Words("the leader", "领导者"), icon="crown", role="ink"),
+    Legend(Words("a member that has crashed", "已崩溃的成员"), icon="cross", role="bad"),
+)
 
 
 class MemberFilmError(K8sEduError, ValueError):
     """The run cannot be shown as a film of one member."""
+
+
+class Artist:
+    """Draws the steps of one run in any form."""
+
+    def __init__(self, history: History, pitch: float) -> None:
+        """`pitch` is the width that the commands need for a column."""
+        self._history = history
+        peers = [peer.name for peer in history.opening.peers]
+        self._lay_out = cache(lambda form, rows: Sheet(form, peers, pitch, rows))
+
+    def draw_frame(
+        self,
+        beat: Beat,
+        form: Form,
+        rows: frozenset[str] = ALL_ROWS,
+        *,
+        caption: Words | None = None,
+    ) -> Frame:
+        """Draw a step with room for these rows. A slide has its own `caption`, and no title."""
+        history = self._history
+        is_own = beat.actor == history.member and beat.before is not beat.moment
+        sheet = self._lay_out(form, rows)
+        picture = Picture(sheet, beat.moment, history.commits, beat.event if is_own else "")
+        height = self._lay_out(form, ALL_ROWS).bottom
+        if form.name == "slide":
+            height = max(height, form.height)
+        title: str | Words = ""
+        if caption is None:
+            title, caption = narrate(beat, history.commits)
+        scene = picture.draw_scene(height=height, title=title, caption=caption)
+        return Frame(beat.time_us, beat.kind, beat.actor, scene)
 
 
 @animation
@@ -39,15 +96,74 @@ def member_film(
     *,
     title: str | Words | None = None,
     language: str | None = None,
-    theme: Literal["auto", "light", "dark"] = "auto",
+    theme: PageTheme = "auto",
     start_ms: float | None = None,
     end_ms: float | None = None,
 ) -> Document:
-    """Return the inside of a member as a document for the stage.
+    """Return the animation of a member's memory and disk, with one column for each log index.
+
+    >>> from k8sedu import etcd
+    >>> run = etcd.simulate("at 0 timeout n1; at 1s put a 1; at 1.05s crash n1", duration="1.1s")
+    >>> member_film(run).frames[-1].scene.caption.en
+    'Entry 2 is committed and in the WAL, but not in the database.'
 
     Raises:
-        MemberFilmError: the trace is not from a cluster, has no frames or no such member, or
-            nothing happens in the time range.
+        MemberFilmError: the trace is not from a cluster, has no frames or no such member, or the
+            time range is empty.
+    """
+    history = read_history(trace, member)
+    beats = _choose_beats(history, start_ms, end_ms)
+    artist = Artist(history, measure_commands(beats))
+    name = title or name_film(member)
+    story = choose_steps([_make_point(history, *item) for item in enumerate(beats)])
+    key_positions = frozenset(point.place for point in story)
+    times_us = [beat.time_us for beat in beats]
+
+    def draw(form: Form, rows: frozenset[str], position: int) -> Frame:
+        frame = artist.draw_frame(beats[position], form, rows)
+        return frame._replace(is_key=position in key_positions)
+
+    def redraw(staging: Staging, position: int) -> Frame:
+        return draw(staging.form, staging.parts, position)
+
+    def draw_slides(rows: frozenset[str]) -> list[Frame]:
+        return [
+            artist.draw_frame(beats[point.place], SLIDE, rows, caption=point.full_caption)
+            for point in story
+        ]
+
+    def arrange(visible: frozenset[str], _named: frozenset[str] = frozenset()) -> Document:
+        rows = visible & ALL_ROWS
+        return Document(
+            title=name,
+            frames=FramesOnDemand(times_us, partial(draw, PAGE, rows), redraw, arrange=arrange),
+            phone=FramesOnDemand(times_us, partial(draw, PHONE, rows)),
+            key_steps=key_positions,
+            lecture=defer_lecture(name, len(story), partial(draw_slides, rows)),
+            marks=make_marks(beats),
+            jumps=tuple(_make_jumps(beats)),
+            legend=LEGEND,
+            parts=PARTS,
+            pace="step",
+            spotlight=False,
+            language=language,
+            theme=theme,
+            source=scenario_text(trace),
+        )
+
+    return arrange(ALL_ROWS)
+
+
+def name_film(member: str) -> Words:
+    """Return the default title."""
+    return say("Inside {n}: memory and disk", "{n} 的内部：内存与磁盘", n=member)
+
+
+def read_history(trace: Trace, member: str) -> History:
+    """Return the changes in a member.
+
+    Raises:
+        MemberFilmError: the trace is not from a cluster, or has no frames or no such member.
     """
     if trace.system != "etcd" or trace[0].frame is None:
         raise MemberFilmError(
@@ -56,160 +172,62 @@ def member_film(
     names = tuple(cluster_frame_of(trace[0])["nodes"])
     if member not in names:
         raise MemberFilmError(f"unknown member {member!r}, expected one of {', '.join(names)}.")
-    from_us = (start_ms or 0) * 1000
-    until_us = float("inf") if end_ms is None else end_ms * 1000
-    routed_steps = [
-        (step, route)
-        for step, route in _follow_member(trace, member)
-        if from_us <= step.time_us <= until_us
-    ]
-    if not routed_steps:
-        raise MemberFilmError(f"nothing happens inside {member} from {start_ms} to {end_ms} ms.")
-    name = title or Words(
-        f"Inside {member}: the path of a write", f"{member} 的内部：一次写入的路径"
-    )
-    slides = member_lecture(routed_steps, name)
-    key_steps = {(frame.time_us, frame.kind) for frame in slides.frames}
-    frames = collect_frames(_draw_frames(routed_steps, member, key_steps), len(routed_steps))
-    end_us = frames[-1].time_us + 1
-    return Document(
-        title=name,
-        frames=frames,
-        bands=_make_bands(routed_steps, member, end_us),
-        marks=_make_marks(routed_steps),
-        jumps=_make_jumps(frames),
-        legend=LEGEND,
-        source=scenario_text(trace),
-        pace="step",
-        end_us=end_us,
-        language=language,
-        theme=theme,
-        lecture=slides,
-    )
+    return History(trace, member)
 
 
-def _follow_member(trace: Trace, member: str) -> Iterator[tuple[Step, StepRoute]]:
-    """Yield the steps that pass through a member, with its database brought up to date.
-
-    The database is written in batches, one per `BATCH_US`. The model records a finished batch only
-    when it matters: at the next entry, or at a crash. The picture must show it as soon as it ends.
-    """
-    applied_index = 0
-    batch = 0
-    for step in trace:
-        route = route_of(step, member)
-        # A membership change is not shown, but it is an applied entry and so belongs to a batch.
-        if route is None and step.kind != "member_change":
-            continue
-        frame = step.expect_frame()
-        node = frame["nodes"][member]
-        if node["consistent_index"] != applied_index:
-            applied_index = node["consistent_index"]
-            batch = step.time_us // BATCH_US
-        is_written = node["status"] == "up" and step.time_us // BATCH_US > batch
-        if is_written and node["database_index"] < applied_index:
-            nodes = frame["nodes"].evolve(**{member: node.evolve(database_index=applied_index)})
-            frame = frame.evolve(nodes=nodes)
-        if route is not None:
-            yield step._replace(frame=frame), route
+def make_still(history: History, time_us: int, event: str, *, count: int) -> Beat:
+    """Return a step at which nothing changes, after the first `count` changes of the run."""
+    moment = history.beats[count - 1].moment if count else history.opening
+    return Beat(time_us, event, "", moment, moment, history.trace[0])
 
 
-def _draw_frames(
-    routed_steps: list[tuple[Step, StepRoute]], member: str, key_steps: set[tuple[int, str]]
-) -> Iterator[Frame]:
-    for step, route in routed_steps:
-        frame = cluster_frame_of(step)
-        node = frame["nodes"][member]
-        is_of_client = step.kind in ("client_request", "client_reply")
-        client = step.actor if is_of_client else str(step.detail.get("client", ""))
-        if not any("client" in hop for hop in route.hops):
-            client = ""
-        subtitle = say(
-            "term {term} · revision {revision}",
-            "任期 {term} · 修订版本 {revision}",
-            term=node["term"],
-            revision=node["revision"],
+def _choose_beats(history: History, start_ms: float | None, end_ms: float | None) -> list[Beat]:
+    """Return the steps of a period, with its opening and its ending."""
+    run_us = history.trace.duration_us
+    start_us = max(round((start_ms or 0) * 1000), 0)
+    end_us = run_us if end_ms is None else min(round(end_ms * 1000), run_us)
+    if start_us > end_us:
+        raise MemberFilmError(
+            f"nothing happens inside {history.member} from {start_us / 1000:g} ms on, expected a"
+            f" start before {end_us / 1000:g} ms."
         )
-        scene = member_scene(
-            frame, member, route.hops, client=client, caption=route.said, subtitle=subtitle
-        )
-        is_key = (step.time_us, step.kind) in key_steps
-        yield Frame(step.time_us, step.kind, step.actor, scene, is_key=is_key)
+    first = bisect_left(history.beats, start_us, key=BY_TIME)
+    last = bisect_right(history.beats, end_us, key=BY_TIME)
+    opening = make_still(history, start_us, "start", count=first)
+    return [opening, *history.beats[first:last], make_still(history, end_us, "end", count=last)]
 
 
-def _make_bands(
-    routed_steps: list[tuple[Step, StepRoute]], member: str, end_us: int
-) -> tuple[Band, ...]:
-    """Return the bands of the member's status and role."""
-    starts_us: list[int] = []
-    states: list[tuple[int, str]] = []
-    for step, _ in routed_steps:
-        node = cluster_frame_of(step)["nodes"][member]
-        state = (node["term"], node["role"] if node["status"] == "up" else "stopped")
-        if not states or states[-1] != state:
-            starts_us.append(step.time_us)
-            states.append(state)
-    ends_us = [*starts_us[1:], end_us]
-    bands = []
-    for start, end, (term, role) in zip(starts_us, ends_us, states, strict=True):
-        label = _label_band(term, role)
-        color = _choose_band_color(term, role)
-        bands.append(Band(start, max(end, start), label, color, faint=role != "leader"))
-    return tuple(bands)
+def measure_commands(beats: Iterable[Beat]) -> float:
+    """Return the width that the commands of some steps need for a column."""
+    entries = {(kind, data) for beat in beats for _, _, kind, data in beat.moment.disk.rows[-1:]}
+    return choose_pitch(spell_entry(*entry) for entry in entries)
 
 
-def _choose_band_color(term: int, role: str) -> str:
-    return term_role(term) if role != "stopped" else "grey"
+def _make_point(history: History, position: int, beat: Beat) -> Point:
+    """A slide has one caption, which includes the sentence if that fits."""
+    headline, sentence = narrate(beat, history.commits)
+    caption = say("**{h}.** {s}", "**{h}。**{s}", h=headline, s=sentence)
+    if widest(caption) > SLIDE_WIDTH:
+        caption = say("**{h}.**", "**{h}。**", h=headline)
+    is_about_peer = beat.event == "snapshot" and beat.actor != history.member
+    role = "detail" if is_about_peer else ROLES.get(beat.event, "detail")
+    return Point(position, role, caption, beat.event)
 
 
-def _label_band(term: int, role: str) -> Words:
-    if role == "stopped":
-        return Words("stopped", "已停止")
-    return say("{role} · term {n}", "{role} · 任期 {n}", role=ROLE_NAMES[role], n=term)
+def make_marks(beats: Sequence[Beat]) -> tuple[Mark, ...]:
+    """Return the marks of the faults, and of the member's own snapshots."""
+    marks = []
+    for beat in beats:
+        if beat.event.startswith("snapshot"):
+            if beat.actor == beat.moment.member:
+                marks.append(Mark(beat.time_us, "snapshot", Words("snapshot", "快照")))
+        elif beat.event in KINDS:
+            incident = read_incident(beat.step)
+            marks.append(Mark(beat.time_us, incident.icon, incident.text))
+    return tuple(marks)
 
 
-def _make_marks(routed_steps: list[tuple[Step, StepRoute]]) -> tuple[Mark, ...]:
-    styles = {
-        "crash": ("cross", Words("crash", "崩溃")),
-        "restart": ("restart", Words("restarts", "重新启动")),
-        "become_leader": ("crown", Words("becomes leader", "成为领导者")),
-        "snapshot": ("snapshot", Words("snapshot", "快照")),
-    }
-    return tuple(
-        Mark(step.time_us, *styles[step.kind]) for step, _ in routed_steps if step.kind in styles
-    )
-
-
-def _make_jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
-    def make_jump(label: Words, short_label: Words, *kinds: str) -> Jump:
-        steps = tuple(number for number, frame in enumerate(frames) if frame.kind in kinds)
-        return Jump(label, steps, short_label)
-
-    request = make_jump(
-        Words("next request", "下个请求"), Words("request", "请求"), "receive_client_request"
-    )
-    entry = make_jump(
-        Words("next applied entry", "下个应用的条目"), Words("applied", "应用"), *APPLIED
-    )
-    fault = make_jump(Words("next fault", "下个故障"), Words("fault", "故障"), "crash", "restart")
-    return tuple(jump for jump in (request, entry, fault) if jump.steps)
-
-
-LEGEND = (
-    Legend(
-        Words("arrow: the current step, numbered as in the list", "箭头：当前步骤，编号见列表"),
-        letter="1",
-        role="blue",
-    ),
-    Legend(
-        Words(
-            "an entry in the color of its term; dashed: not committed",
-            "条目，颜色表示任期；虚线：未提交",
-        ),
-        role="blue",
-        hollow=True,
-    ),
-    Legend(Words("on disk: survives a crash", "在磁盘上：崩溃后仍在"), icon="disk", role="ink"),
-    Legend(Words("leader", "领导者"), icon="crown", role="ink"),
-)
-"""The legend of the film."""
+def _make_jumps(beats: Sequence[Beat]) -> Iterable[Jump]:
+    for label, short_label, events in JUMPS:
+        if steps := tuple(number for number, beat in enumerate(beats) if beat.event in events):
+            yield Jump(label, steps, short_label)

@@ -1,8 +1,7 @@
-"""The inside of a member: API, Raft, store, watches and leases in memory; log, database and
-snapshots on disk.
+"""The inside of a member, with one column for each log index, so that every lag is a distance.
 
-A line divides the picture: everything above it is lost in a crash. Arrows are numbered in the order
-of a request; parts that are not involved stay pale.
+The Raft log and the store are in memory. The WAL, the database and the snapshot are on disk. Below
+them are the WALs of the other members, because an entry is committed when a majority has it.
 
 Source: etcd 3.5, server/etcdserver/server.go, server/etcdserver/raft.go.
 Left out: the trees in the store and the bytes in the WAL; see `two_trees` and `wal_bytes`.
@@ -10,366 +9,414 @@ Left out: the trees in the store and the bytes in the WAL; see `two_trees` and `
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from types import MappingProxyType
-from typing import NamedTuple, cast
+from typing import cast
 
-from k8sedu.etcd.run_frames import ClusterFrame, MemberFrame
-from k8sedu.etcd.views.member.routes import STAGES, Hops
-from k8sedu.language import Words, as_bilingual, plural, say
-from k8sedu.raft.algorithm.messages import Entry
-from k8sedu.raft.views.words import ROLE_NAMES, term_role
-from k8sedu.stage.layout.named_box import TextRow, named_box
-from k8sedu.stage.layout.numbered_steps import numbered_steps
-from k8sedu.stage.layout.text_styles import muted_text
+from k8sedu.etcd.run_frames import ClusterFrame
+from k8sedu.etcd.views.key_labels import fit_command, spell_out, value_text
+from k8sedu.etcd.views.member import description as words
+from k8sedu.etcd.views.member.layout import BOXES, GAP, PADDING, Columns, Sheet, choose_pitch
+from k8sedu.etcd.views.member.moments import (
+    Commits,
+    Disk,
+    Moment,
+    Request,
+    State,
+    count_rows,
+    read_frame,
+    spell_entry,
+)
+from k8sedu.etcd.views.member.shapes import (
+    count_entries,
+    draw_chip,
+    list_values,
+    place_text,
+    wrap_command,
+)
+from k8sedu.etcd.views.participants import STATES
+from k8sedu.language import Words, say
+from k8sedu.raft.frames import Row
+from k8sedu.stage.layout.labels import NO_LABELS
+from k8sedu.stage.layout.text_styles import (
+    body_text,
+    bold_right,
+    bold_text,
+    muted_right,
+    muted_text,
+)
+from k8sedu.stage.scenes.forms import PAGE
 from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.shapes import Circle, Detail, Icon, Label, Line, Path, Rect, Shape, Token
-from k8sedu.stage.scenes.text_metrics import fit
+from k8sedu.stage.scenes.shapes import Group, Icon, Label, Line, Rect, Shape
+from k8sedu.stage.scenes.text_metrics import fit, widest
 from k8sedu.trace import Frozen
 
-WIDTH = 590.0
-HEIGHT = 412.0
-CARD_HEIGHT = 226.0
-LETTERS = 13.0
-"""The font size."""
-DISK_Y = 316.0
-"""The line between memory and disk."""
-CELLS = 6
-"""How many entries of Raft's log are drawn."""
-CELL = 34.0
-"""The width of an entry."""
-CLIENT_X = 36
-PEERS_X = 550
-PEERS_CENTER_Y = 121
-PEER_PITCH = 48
-PEER_RADIUS = 19
-MAX_SHORT_ARROW = 60
-NUMBER_OFFSET = 16
-"""The distance between a short arrow and its number."""
-
-
-class Box(NamedTuple):
-    """A part of the member and its place."""
-
-    x: float
-    y: float
-    w: float
-    h: float
-    name: Words
-    is_disk: bool = False
-
-
-BOXES = {
-    "api": Box(92, 0, 406, 44, Words("API", "API")),
-    "raft": Box(92, 76, 238, 106, Words("Raft", "Raft")),
-    "store": Box(150, 214, 150, 78, Words("store", "存储")),
-    "hub": Box(336, 214, 76, 78, Words("watches", "watch")),
-    "lessor": Box(424, 214, 74, 78, Words("lessor", "lessor")),
-    "wal": Box(66, 340, 140, 72, Words("WAL", "WAL"), is_disk=True),
-    "db": Box(218, 340, 140, 72, Words("database", "数据库"), is_disk=True),
-    "snap": Box(370, 340, 128, 72, Words("snapshots", "快照"), is_disk=True),
+INDENT = 8
+ICON = 14
+FATES = {
+    "memory": Words("lost in a crash", "崩溃时丢失"),
+    "disk": Words("survives a crash", "崩溃后仍在"),
 }
-"""The parts, by the names that hops use. "hub" holds the watches, and "lessor" the leases."""
+REQUEST_COLORS = {"waits": "orange", "ok": "green", "rejected": "vermillion", "unanswered": "grey"}
+OLDER_HOPS = {"raft>wal": "fsync", "raft>store": "apply", "wal>raft": "restart"}
+"""The hops of the picture up to 0.7.0 that are arrows today → their events."""
 
-CONNECTORS: dict[str, str] = {
-    "client-api": "M62 22H92",
-    "api-raft": "M200 44V76",
-    "raft-peers": "M330 110H524",
-    "raft-wal": "M116 182V340",
-    "raft-store": "M230 182V214",
-    "store-db": "M270 292V340",
-    "store-snap": "M290 292V304H434V340",
-    "store-hub": "M300 253H336",
-    "api-hub": "M374 44V214",
-    "api-lessor": "M461 44V214",
-}
-"""The lines between the parts, as SVG paths."""
 
-HOPS: dict[str, tuple[float, float, float, float]] = {
-    "client>api": (62, 18, 90, 18),
-    "api>client": (92, 30, 64, 30),
-    "api>raft": (200, 44, 200, 74),
-    "raft>wal": (116, 182, 116, 338),
-    "wal>raft": (116, 340, 116, 184),
-    "raft>peers": (330, 110, 522, 110),
-    "peers>raft": (524, 132, 332, 132),
-    "raft>store": (230, 182, 230, 212),
-    "store>hub": (300, 253, 334, 253),
-    "hub>api": (374, 214, 374, 46),
-    "api>hub": (374, 44, 374, 212),
-    "api>lessor": (461, 44, 461, 212),
-    "db>store": (270, 340, 270, 294),
-    "store>snap": (434, 304, 434, 338),
-    "raft>lessor": (330, 168, 430, 212),
-    "lessor>raft": (430, 214, 332, 168),
-}
-"""A hop, written "from>to" → the x and y of its arrow's tail, and of its tip."""
+class Picture:
+    """One moment on a sheet. `event` is what has just happened in the member itself."""
+
+    def __init__(self, sheet: Sheet, moment: Moment, commits: Commits, event: str = "") -> None:
+        """Choose the columns."""
+        self.sheet = sheet
+        self.strips = sheet.strips
+        self.moment = moment
+        self.commits = commits
+        self.event = event
+        self.columns = Columns.of(sheet, moment.newest_index)
+        self.right = sheet.form.width - 1
+        self.unsaved = commits.find_unsaved(moment)
+
+    def draw_scene(self, *, height: float, title: str | Words, caption: str | Words) -> Scene:
+        """Return the whole picture on paper of this height."""
+        rows = {
+            "client": self._draw_client,
+            "log": self._draw_log,
+            "store": self._draw_store,
+            "wal": self._draw_wal,
+            "database": self._draw_database,
+            "snapshot": self._draw_snapshot,
+        }
+        shapes = [*self._draw_indexes(), *self._draw_box("memory"), *self._draw_box("disk")]
+        for name, draw in rows.items():
+            shapes += draw() if name in self.strips else ()
+        shapes += (*self._draw_peers(), *self._draw_commit_line())
+        shapes += (*self._draw_replay(), *self._draw_arrows())
+        description = words.describe_moment(self.moment, self.commits, self.columns, self.event)
+        form = self.sheet.form._replace(height=height)
+        return form.scene(shapes, title=title, caption=caption, description=description)
+
+    # -- the frame ---------------------------------------------------------------------------------
+
+    def _draw_indexes(self) -> Iterator[Shape]:
+        columns = self.columns
+        y = self.strips["index"].middle
+        yield muted_text("index/name", INDENT, y, Words("log index", "日志索引"))
+        if columns.folded:
+            yield Label("index/fold", columns.center(1), y, f"1–{columns.folded}", weight=600)
+        for index in columns.indexes:
+            yield Label(f"index/{index}", columns.center(index), y, str(index), weight=600)
+
+    def _draw_box(self, name: str) -> Iterator[Shape]:
+        moment = self.moment
+        strip = self.strips[name]
+        y = strip.top + self.sheet.metrics.heading / 2 + 1
+        is_wiped = name == "memory" and moment.is_down
+        box = Rect(f"{name}/box", 1, strip.top, self.right - 1, strip.height, r=6, width=1)
+        if is_wiped:
+            yield replace(box, fill="paper", stroke="vermillion", dashed=True)
+        else:
+            yield replace(box, fill="wash:sky" if name == "memory" else "card", stroke="line")
+        heading = words.BOX_NAMES[name]
+        if not self.sheet.is_narrow:
+            heading = say("{n}’s {box}", "{n} 的{box}", n=moment.member, box=heading)
+            yield muted_right(f"{name}/fate", self.right - INDENT, y, FATES[name])
+        yield bold_text(f"{name}/name", INDENT, y, heading)
+        if name == "memory":
+            yield from self._draw_status("memory", moment.status, self._heading_end - ICON / 2, y)
+        for row in BOXES[name]:
+            if row in self.strips:
+                x = INDENT if self.sheet.is_narrow else 2 * INDENT
+                ink = "muted" if is_wiped else "ink"
+                text = words.ROW_NAMES[row]
+                yield body_text(f"{row}/name", x, self.strips[row].middle, text, fill=ink)
+        if is_wiped:
+            center = (self.columns.left + self.right - self.sheet.metrics.margin) / 2
+            middle = (y + strip.bottom) / 2
+            yield Label(
+                "memory/wiped", center, middle, words.WIPED, fill="text:vermillion", weight=600
+            )
+
+    @property
+    def _heading_end(self) -> float:
+        """The right edge of a box's name, including the icon after it."""
+        return self.columns.left + (PADDING if self.sheet.is_narrow else ICON)
+
+    def _draw_status(self, shape_id: str, status: str, x: float, y: float) -> Iterator[Shape]:
+        if status in STATES:
+            label, icon = STATES[status]
+            ink = "ink" if status == "leader" else "vermillion"
+            yield Icon(f"{shape_id}/status", x, y, icon, size=ICON - 1, fill=ink, label=label)
+
+    def _draw_commit_line(self) -> Iterator[Shape]:
+        index = self.moment.commit_index
+        if not index:
+            return
+        x = self.columns.end(index) + GAP / 2
+        top = self.strips["disk" if self.moment.is_down else "memory"].top
+        yield Line(
+            "commit/line", x, top - 4, x, self.sheet.bottom - 2, stroke="green", width=2.5, layer=1
+        )
+        y = top + self.sheet.metrics.heading / 2 + 1
+        text = Words("committed", "已提交")
+        if x - PADDING - widest(text, weight=600) < self._heading_end:
+            yield bold_text(
+                "commit/name", max(x, self._heading_end) + PADDING, y, text, fill="text:green"
+            )
+        else:
+            yield bold_right("commit/name", x - PADDING, y, text, fill="text:green")
+
+    # -- entries -----------------------------------------------------------------------------------
+
+    def _draw_entry(self, name: str, row: Row, *, snapshot_index: int = 0) -> Group:
+        term, index, kind, data = row
+        command = spell_entry(kind, data)
+        look = "committed" if self.commits.holds(row, self.moment) else "uncommitted"
+        if index <= snapshot_index:
+            look = "covered"
+        width = self.columns.width
+        lines: tuple[str | Words, ...] = ()
+        if name in words.ROW_NAMES:
+            lines = wrap_command(command, width, has_two_lines=self.sheet.is_narrow)
+        tooltip = words.describe_entry(index, command, term)
+        x = self.columns.start(index)
+        return draw_chip(
+            f"{name}/{index}", x, width, self.strips[name], look, lines=lines, tooltip=tooltip
+        )
+
+    def _draw_fold(
+        self, name: str, count: int, last: Row | None, look: str = ""
+    ) -> Iterator[Shape]:
+        """Draw the older entries of a row as one chip, which looks like the last of them."""
+        if not count:
+            return
+        is_open = last is not None and not self.commits.holds(last, self.moment)
+        look = look or ("uncommitted" if is_open else "committed")
+        text = count_entries(count)
+        width = self.columns.width
+        lines = (text if widest(text) < width else str(count),)
+        yield draw_chip(
+            f"{name}/fold", self.columns.left, width, self.strips[name], look, lines=lines
+        )
+
+    def _draw_log(self) -> Iterator[Shape]:
+        log = self.moment.log
+        count = count_rows(log, self.columns.folded)
+        yield from self._draw_fold("log", count, log[count - 1] if count else None)
+        for row in log[count:]:
+            yield self._draw_entry("log", row)
+
+    def _draw_disk(self, name: str, disk: Disk, awaited: range) -> Iterator[Shape]:
+        """Draw a WAL, with empty slots for the entries that are on their way."""
+        columns = self.columns
+        strip = self.strips[name]
+        last_folded = min(columns.folded, disk.last_index)
+        look = "covered" if last_folded <= disk.snapshot_index else ""
+        count = disk.count_up_to(columns.folded)
+        yield from self._draw_fold(name, count, disk.find(last_folded), look)
+        for index in columns.indexes:
+            x = columns.start(index)
+            if row := disk.find(index):
+                yield self._draw_entry(name, row, snapshot_index=disk.snapshot_index)
+            elif index <= disk.snapshot_index and name != "wal":
+                lines = (fit(words.ROW_NAMES["snapshot"], columns.width),)
+                yield draw_chip(f"{name}/{index}", x, columns.width, strip, "covered", lines=lines)
+            elif index in awaited:
+                yield draw_chip(f"{name}/{index}", x, columns.width, strip, "missing")
+
+    def _draw_wal(self) -> Iterator[Shape]:
+        return self._draw_disk("wal", self.moment.disk, self.moment.unsynced)
+
+    def _draw_peers(self) -> Iterator[Shape]:
+        statuses = dict(self.moment.statuses)
+        arriving = dict(self.moment.arriving)
+        for name, disk in self.moment.peers:
+            shape_id = f"peers/{name}"
+            if shape_id not in self.strips:
+                continue
+            y = self.strips[shape_id].middle
+            x = 1 if self.sheet.is_narrow else INDENT
+            yield body_text(f"{shape_id}/name", x, y, words.name_wal(name))
+            yield from self._draw_status(shape_id, statuses[name], self.columns.left - 8, y)
+            last_index = disk.last_index + arriving.get(name, 0)
+            yield from self._draw_disk(shape_id, disk, range(disk.last_index + 1, last_index + 1))
+            if name in arriving:
+                after = max(last_index, self.moment.commit_index)
+                yield from self._draw_note(f"{shape_id}/note", words.ON_ITS_WAY, after, y)
+
+    def _draw_note(self, shape_id: str, text: Words, index: int, y: float) -> Iterator[Shape]:
+        """Write to the right of a column, if there is room."""
+        x = self.columns.start(index) + self.columns.pitch + PADDING - 2
+        if x + widest(text) < self.right:
+            yield muted_text(shape_id, x, y, text)
+
+    # -- states ------------------------------------------------------------------------------------
+
+    def _draw_bar(self, name: str, state: State, *, has_gap: bool = False) -> Iterator[Shape]:
+        """Draw a state as a bar up to its last entry, with as many of its values as fit."""
+        strip = self.strips[name]
+        columns = self.columns
+        end = columns.end(state.last_index)
+        rest = (end, end) if has_gap else self._find_rest(state.last_index)
+        texts = [words.NOTHING[name]]
+        if state.last_index:
+            yield draw_chip(f"{name}/bar", columns.left, end - columns.left, strip, "state")
+            reaches = words.list_reaches(name, state.last_index)
+            texts = [
+                say("{r}: {v}", "{r}：{v}", r=reach, v=values)
+                for values in list_values(state.kvs or ())
+                for reach in reaches
+            ]
+            texts += reaches
+        for label in place_text(f"{name}/text", texts, (columns.left, end), rest, strip.middle):
+            yield label if state.last_index else replace(label, fill="muted")
+
+    def _find_rest(self, index: int) -> tuple[float, float]:
+        """Return the edges of the free part of a row after an entry. No line crosses it."""
+        columns = self.columns
+        start = columns.start(index) + columns.width if index else columns.left - PADDING
+        line_x = columns.end(self.moment.commit_index) + GAP / 2
+        if not self.moment.commit_index:
+            return start, self.right
+        if line_x - start >= columns.pitch:
+            return start, line_x
+        return max(start, line_x), self.right
+
+    def _draw_store(self) -> Iterator[Shape]:
+        if not self.moment.is_down:
+            yield from self._draw_bar("store", self.moment.store)
+
+    def _draw_snapshot(self) -> Iterator[Shape]:
+        return self._draw_bar("snapshot", State(self.moment.disk.snapshot_index))
+
+    def _draw_database(self) -> Iterator[Shape]:
+        columns = self.columns
+        strip = self.strips["database"]
+        database = self.moment.database
+        if not self.unsaved:
+            yield from self._draw_bar("database", database)
+            return
+        start = columns.end(database.last_index) + (GAP if database.last_index else 0)
+        end = columns.end(self.unsaved[-1])
+        yield from self._draw_bar("database", database, has_gap=True)
+        if end - start >= GAP:
+            texts = (words.name_gap(self.unsaved), words.NOT_SAVED)
+            lines = tuple(text for text in texts if widest(text) < end - start - 2)[:1]
+            yield draw_chip("database/gap", start, end - start, strip, "missing", lines=lines)
+        text = words.announce_replay(self.unsaved)
+        yield from self._draw_note("replay/note", text, self.moment.commit_index, strip.middle)
+
+    # -- what moves --------------------------------------------------------------------------------
+
+    def _draw_replay(self) -> Iterator[Shape]:
+        """Frame the entries that a restart replays. The frame rises with them, from the WAL to the
+        Raft log, and ends in the store.
+        """
+        moment = self.moment
+        indexes = words.find_replayed(moment, self.unsaved, self.event)
+        row = "wal" if moment.is_down else "log"
+        if self.event == "replay":
+            row = "store"
+        if not indexes or row not in self.strips:
+            return
+        strip = self.strips[row]
+        x = self.columns.start(indexes[0]) - 2
+        width = self.columns.start(indexes[-1]) + self.columns.width + 2 - x
+        box = (x, strip.top - 2, width, strip.height + 4)
+        if row == "store":  # a frame would cross the values
+            box = (x + 2, strip.bottom - 2, width - 4, 3)
+        yield Rect("replay/frame", *box, r=5, stroke="orange", width=2.5, layer=3)
+
+    def _draw_arrows(self) -> Iterator[Shape]:
+        columns = self.columns
+        for arrow in words.list_arrows(self.moment, self.event):
+            if arrow.source not in self.strips or arrow.target not in self.strips:
+                continue
+            source = self.strips[arrow.source]
+            target = self.strips[arrow.target]
+            x = columns.center(arrow.entry)
+            passes_wal = "database" in (arrow.source, arrow.target)
+            if passes_wal:
+                x = columns.start(arrow.entry) - GAP / 2  # between two entries
+            is_down = source.top < target.top
+            start, end = (source.bottom, target.top) if is_down else (source.top, target.bottom)
+            shape_id = f"arrow/{arrow.name}"
+            line = Line(shape_id, x, start, x, end, stroke="orange", width=2.5, arrow=True, layer=1)
+            yield replace(line, dashed=arrow.is_pending)
+            if passes_wal and x == columns.left - GAP / 2:
+                continue  # the name of the box is in the way
+            if arrow.label:
+                yield self._label_arrow(f"{shape_id}/name", arrow.label, x, is_left=passes_wal)
+
+    def _label_arrow(self, shape_id: str, text: Words, x: float, *, is_left: bool) -> Label:
+        y = self.strips["disk"].top + self.sheet.metrics.heading / 2 + 1
+        label = body_text(shape_id, x + GAP, y, text, fill="text:orange", halo="card", layer=3)
+        limit = self.right if self.sheet.is_narrow else self.right - INDENT - widest(FATES["disk"])
+        if is_left or x + 2 * GAP + widest(text) > limit:
+            return replace(label, x=x - GAP, anchor="end")
+        return label
+
+    def _draw_client(self) -> Iterator[Shape]:
+        request = self.moment.request
+        strip = self.strips["client"]
+        yield muted_text("client/name", INDENT, strip.middle, words.ROW_NAMES["client"])
+        if request is None:
+            return
+        columns = self.columns
+        has_column = 0 < request.entry <= columns.newest
+        text = _word_request(request)
+        width = widest(text) + 4 * PADDING
+        center = columns.center(request.entry if has_column else columns.newest + 1)
+        x = min(max(center - width / 2, columns.left - ICON), self.right - width)
+        color = REQUEST_COLORS[request.outcome]
+        shapes = (
+            Rect("client/pill/box", 0, 0, width, strip.height, r=10, fill="paper", stroke=color),
+            Label("client/pill/text", width / 2, strip.height / 2, text),
+        )
+        yield Group("client/pill", x, strip.top, shapes, label=spell_out(request.command))
+        if has_column and request.outcome != "unanswered":
+            ends = strip.bottom + 1, self.strips["index"].top
+            start, end = ends if request.outcome == "waits" else ends[::-1]
+            yield Line(
+                "client/arrow", center, start, center, end, stroke=color, width=2, arrow=True
+            )
+
+
+def _word_request(request: Request) -> Words:
+    outcome = words.OUTCOMES[request.outcome]
+    if request.value is not None:
+        outcome = say("reads {v}", "读到 {v}", v=value_text(request.value, 70, 13))
+    command = fit_command(request.command, NO_LABELS, 120)
+    return say("{c}: {q} · {o}", "{c}：{q} · {o}", c=fit(request.client, 60), q=command, o=outcome)
 
 
 def member_scene(
     frame: Frozen | ClusterFrame,
     name: str,
-    hops: Hops = MappingProxyType({}),
+    hops: Mapping[str, int] = MappingProxyType({}),
     *,
     client: str = "",
     caption: str | Words = "",
     subtitle: str | Words = "",
 ) -> Scene:
-    """Draw one member of a cluster's frame, and the path of a request through it.
+    """Draw one member of a cluster's frame. `run.plot("member", at=…)` also knows the earlier
+    frames, so it shows the entries before a snapshot and the values in the database.
 
     Args:
         frame: the frame of a step of `etcd.simulate`.
         name: the name of the member.
-        hops: the path from `member_ways`, such as `{"client>api": 1, "api>raft": 2}`: hops in
-            order, each with its stage of a write, or 0.
-        client: the client that sends the request.
+        hops: the arrow to draw: "raft>wal", "raft>store" or "wal>raft". Other keys are ignored.
+        client: a client whose pending request is shown.
         caption: the text below.
         subtitle: shown beside the title.
     """
     frame = cast("ClusterFrame", frame)
-    node = frame["nodes"][name]
-    shapes = [*_draw_background(), *_draw_client(client, hops), *_draw_peers(frame, name)]
-    for part in BOXES:
-        shapes += _draw_part(part, node, hops)
-    shapes += _draw_log(node)
-    shapes += _draw_hops(hops)
-    card = numbered_steps(
-        "write",
-        Words("The path of a write", "一次写入的路径"),
-        STAGES,
-        current=frozenset(hops.values()),
-        row_height=25,
-        size=LETTERS,
-    )
-    return Scene(
-        shapes=tuple(shapes),
-        card=tuple(card),
-        card_height=CARD_HEIGHT,
-        caption=caption,
-        subtitle=subtitle,
-        width=WIDTH,
-        height=HEIGHT,
-        focus="part/raft",
-    )
-
-
-# -- the parts -------------------------------------------------------------------------------------
-
-
-def _draw_background() -> Iterator[Shape]:
-    for name, path in CONNECTORS.items():
-        yield Path(f"road/{name}", path, stroke="line", width=1.5)
-    yield Line("disk", 0, DISK_Y, WIDTH, DISK_Y, stroke="muted", dashed=True, width=1.5)
-    yield muted_text("disk/above", 0, DISK_Y - 12, Words("memory", "内存"), size=LETTERS)
-    yield muted_text("disk/below", 0, DISK_Y + 13, Words("disk", "磁盘"), size=LETTERS)
-
-
-def _draw_client(client: str, hops: Hops) -> Iterator[Shape]:
-    is_active = any("client" in hop for hop in hops)
-    fill = "ink" if is_active else "muted"
-    name = client or Words("clients", "客户端")
-    yield Icon("client", CLIENT_X, 18, "person", size=24, fill=fill)
-    yield Label("client/name", CLIENT_X, 42, name, size=LETTERS, fill=fill)
-
-
-def _draw_peers(frame: ClusterFrame, name: str) -> Iterator[Shape]:
-    """Draw the other members in a column on the right."""
-    peers = [peer for peer in frame["nodes"] if peer != name]
-    for row, peer in enumerate(peers):
-        node = frame["nodes"][peer]
-        y = PEERS_CENTER_Y + PEER_PITCH * (row - (len(peers) - 1) / 2)
-        is_up = node["status"] == "up"
-        if is_up and node["role"] == "leader":
-            fill = term_role(node["term"])
-            ink = f"on:{fill}"
-        else:
-            fill = "paper"
-            ink = "ink" if is_up else "muted"
-        stroke = "muted" if is_up else "grey"
-        yield Circle(
-            f"peer/{peer}", PEERS_X, y, PEER_RADIUS, fill=fill, stroke=stroke, dashed=not is_up
-        )
-        yield Label(f"peer/{peer}/name", PEERS_X, y, peer, weight=600, fill=ink)
-        if not is_up:
-            yield Icon(f"peer/{peer}/stopped", PEERS_X + 18, y - 14, "cross", size=14, fill="bad")
-
-
-def _draw_part(part: str, node: MemberFrame, hops: Hops) -> Iterator[Shape]:
-    box = BOXES[part]
-    shape_id = f"part/{part}"
-    is_gone = node["status"] != "up" and not box.is_disk
-    is_active = any(part in hop.split(">") for hop in hops)
-    stroke, width = ("accent", 2.5) if is_active else ("muted", 1.5)
-    contents = _describe_part(part, node)
-    label = Words(f"{box.name.en}: {contents.en}", f"{box.name.zh}：{contents.zh}")
-    rect = Rect(
-        shape_id,
-        box.x,
-        box.y,
-        box.w,
-        box.h,
-        r=8,
-        fill="paper" if is_gone else "card",
-        stroke="line" if is_gone else stroke,
-        width=width,
-        dashed=is_gone,
-        label=label,
-        details=tuple(_list_details(part, node)),
-    )
-    name = TextRow("name", box.name, 17, left=10, weight=600, fill="muted" if is_gone else "ink")
-    rows = () if is_gone else _make_text_rows(part, node)
-    yield from named_box(rect, name, *rows, size=LETTERS)
-    if box.is_disk:
-        yield Icon(
-            f"{shape_id}/disk", box.x + box.w - 16, box.y + 17, "disk", size=15, fill="muted"
-        )
-    if part == "raft" and not is_gone and node["role"] == "leader":
-        yield Icon(f"{shape_id}/crown", box.x + 56, box.y + 16, "crown", size=15, fill="ink")
-
-
-def _make_text_rows(part: str, node: MemberFrame) -> Iterator[TextRow]:
-    """Return the rows of text in a part of a running member."""
-    for number, line in enumerate(_list_text_lines(part, node)):
-        yield TextRow(f"line/{number}", line, 38 + 18 * number, left=10, fill="muted")
-    if part == "raft":
-        role = say("{r} · term {t}", "{r} · 任期 {t}", r=ROLE_NAMES[node["role"]], t=node["term"])
-        yield TextRow("role", role, 17, right=10)
-    if part == "api":
-        yield TextRow("what", "KV · Watch · Lease · Txn", 17, left=48, fill="muted")
-
-
-def _list_text_lines(part: str, node: MemberFrame) -> tuple[str | Words, ...]:
-    """Return the text in a part: at most two short lines."""
-    if part == "store":
-        applied_index = node["consistent_index"]
-        return (
-            say("revision {n}", "修订版本 {n}", n=node["revision"]),
-            Words(f"applied entry {applied_index}", f"已应用条目 {applied_index}"),
-        )
-    if part == "hub":
-        return (str(len(node["watchers"])),)
-    if part == "lessor":
-        leases = len(node["leases"])
-        return (
-            Words(plural(leases, "lease"), f"{leases} 个租约"),
-            Words("counts", "倒计时中") if node["is_primary"] else Words("idle", "不倒计时"),
-        )
-    if part == "wal":
-        records = node["wal"]["records"]
-        entries = node["wal"]["entries"]
-        return (
-            Words(plural(records, "record"), f"{records} 条记录"),
-            Words(plural(entries, "entry", "entries"), f"{entries} 个条目"),
-        )
-    if part == "snap" and not node["snapshot_index"]:
-        return (Words("none yet", "还没有"),)
-    if part in ("db", "snap"):
-        index = node["database_index"] if part == "db" else node["snapshot_index"]
-        return (Words(f"up to entry {index}", f"到条目 {index}"),)
-    return ()
-
-
-def _describe_part(part: str, node: MemberFrame) -> Words:
-    """Return the contents of a part for a screen reader."""
-    lines = [as_bilingual(line) for line in _list_text_lines(part, node)]
-    if part == "raft":
-        lines = [
-            say("{r} in term {t}", "{r}，任期 {t}", r=ROLE_NAMES[node["role"]], t=node["term"])
-        ]
-    # Only the API has no lines.
-    return Words(
-        ", ".join(line.en for line in lines) or "takes requests",
-        "，".join(line.zh for line in lines) or "接收请求",
-    )
-
-
-def _list_details(part: str, node: MemberFrame) -> Iterator[Detail]:
-    """Return the rows for the details panel."""
-    if part == "raft":
-        yield "term", str(node["term"])
-        yield "leader", node["leader"] or "–"
-        yield "commit_index", str(node["commit_index"])
-    elif part == "wal":
-        yield Words("records", "记录"), str(node["wal"]["records"])
-        yield Words("read on restart", "启动时要读"), str(node["wal"]["since_snapshot"])
-    elif part == "store":
-        yield "revision", str(node["revision"])
-        yield "consistent_index", str(node["consistent_index"])
-        yield "hash", "–" if node["hash"] is None else f"{node['hash']:08x}"
-    elif part == "hub":
-        for client, number, key, _, revision, group in node["watchers"][:3]:
-            short_key = fit(key, 60, LETTERS)
-            en = f"{short_key or 'all'}, {group}, next {revision}"
-            zh = f"{short_key or '全部'}，{group}，下一个 {revision}"
-            yield f"{client}/{number}", Words(en, zh)
-    elif part == "lessor":
-        for lease, fields in list(node["leases"].items())[:3]:
-            ttl_s = fields["ttl_s"]
-            count = len(fields["keys"])
-            yield lease, Words(f"{ttl_s} s, {plural(count, 'key')}", f"{ttl_s} 秒，{count} 个键")
-
-
-# -- Raft's log ------------------------------------------------------------------------------------
-
-
-def _draw_log(node: MemberFrame) -> Iterator[Shape]:
-    """Draw the newest entries in Raft's memory; committed ones are filled, and a mark shows the
-    last applied one.
-    """
-    if node["status"] != "up":
-        return
-    box = BOXES["raft"]
-    y = BOXES["raft"].y + 34
-    commit_index = node["commit_index"]
-    # Raft counts an entry as applied when it hands it over, one step before the store has it.
-    applied_index = min(node["last_applied"], node["consistent_index"])
-    entries = [Entry(*row) for row in node["log"][-CELLS:]]  # a loaded trace has plain tuples
-    for column, entry in enumerate(entries):
-        x = box.x + 12 + column * (CELL + 2)
-        role = term_role(entry.term)
-        is_committed = entry.index <= commit_index
-        fill = f"tint:{role}" if is_committed else "paper"
-        cell = (x, y, CELL, 24)
-        yield from named_box(
-            Rect(
-                f"entry/{entry.index}", *cell, r=4, fill=fill, stroke=role, dashed=not is_committed
-            ),
-            TextRow("index", str(entry.index)),
-            size=LETTERS,
-        )
-        if entry.index == applied_index:
-            triangle = f"M{CELL / 2 - 5:.0f} 7l5-7 5 7Z"
-            yield Path("applied", triangle, x=x, y=y + 26, fill="ink")
-    summary = Words(
-        f"committed {commit_index}, applied {applied_index}",
-        f"已提交 {commit_index}，已应用 {applied_index}",
-    )
-    yield muted_text("entry/told", box.x + 12, y + 50, summary, size=LETTERS)
-    if not entries:
-        text = Words("no entries in memory", "内存中没有条目")
-        yield muted_text("entry/none", box.x + 12, y + 12, text, size=LETTERS)
-
-
-def _draw_hops(hops: Hops) -> Iterator[Shape]:
-    """Draw the arrows of the path, with the numbers of their stages."""
-    for hop, number in hops.items():
-        x1, y1, x2, y2 = HOPS[hop]
-        yield Line(f"hop/{hop}", x1, y1, x2, y2, stroke="accent", width=2.5, arrow=True, layer=1)
-        x, y = _place_stage_number(x1, y1, x2, y2)
-        if number:
-            yield Token(
-                f"hop/{hop}/number", x, y, text=str(number), r=10.5, fill="accent", tail=0, layer=2
-            )
-
-
-def _place_stage_number(x1: float, y1: float, x2: float, y2: float) -> tuple[float, float]:
-    """Return the position of an arrow's number: on a long arrow, beside a short one."""
-    x = (x1 + x2) / 2
-    y = (y1 + y2) / 2
-    if abs(x2 - x1) + abs(y2 - y1) > MAX_SHORT_ARROW:
-        return x, y
-    if x1 == x2:
-        return x + NUMBER_OFFSET, y
-    if x2 > x1:
-        return x, max(y - NUMBER_OFFSET, 6)
-    return x, y + NUMBER_OFFSET
+    moment, commits = read_frame(frame, name)
+    if client in frame["clients"] and frame["clients"][client]["request"]:
+        moment = moment._replace(request=Request(client, frame["clients"][client]["request"]))
+    pitch = choose_pitch(spell_entry(kind, data) for _, _, kind, data in moment.disk.rows)
+    sheet = Sheet(PAGE, (peer.name for peer in moment.peers), pitch)
+    event = next((OLDER_HOPS[hop] for hop in hops if hop in OLDER_HOPS), "")
+    picture = Picture(sheet, moment, commits, event)
+    scene = picture.draw_scene(height=sheet.bottom, title="", caption=caption)
+    return replace(scene, subtitle=subtitle)
