@@ -36,11 +36,52 @@ def test_the_task_replaced(attempt, answer, is_done, case):
     assert "The check stopped" not in outcome.reply
 
 
+def cut_power(time: str) -> str:
+    """Return the code that sends a write, and cuts the power at a time."""
+    return f"power.press('write'); power.stand_at({time!r}); power.press('power_failure')"
+
+
+RESTART = "; power.wait(1); power.press('restart_members'); power.wait(3)"
+
+
 @pytest.mark.parametrize(
-    ("answer", "is_done", "case"), [(5, False, ""), (15, False, ""), (200, True, "")]
+    ("answer", "is_done", "case"),
+    [
+        ("power.press('power_failure')" + RESTART, False, ""),
+        ("power.press('write'); power.wait(1)", False, "running"),
+        (cut_power("1005ms") + RESTART, False, "lost"),
+        (cut_power("1019ms") + RESTART, False, "late"),
+        (cut_power("1017ms"), False, "down"),
+        (cut_power("1017ms") + RESTART, True, ""),
+        (
+            "power.type('c1: put a 1'); power.stand_at('1005ms'); power.type('crash n1'); power.wait(4)",
+            True,
+            "",
+        ),
+    ],
 )
-def test_the_task_count(attempt, answer, is_done, case):
-    """A short interval discards the entries that n2 needs."""
-    outcome = attempt("count-task", f"count = {answer}")
+def test_the_task_silent(attempt, answer, is_done, case):
+    """The member must crash before it responds, and a WAL must keep the entry."""
+    outcome = attempt("silent-task", answer)
+    assert (outcome.is_done, outcome.case) == (is_done, case)
+    assert "The check stopped" not in outcome.reply
+
+
+@pytest.mark.parametrize(
+    ("buttons", "is_done", "case"),
+    [
+        ("write write", False, ""),
+        ("write write restart_members", False, "soon"),
+        ("snapshot write restart_members write", False, "soon"),
+        ("write write snapshot restart_members", False, "sent"),
+        ("write snapshot write restart_members", False, "sent"),
+        ("snapshot write write", False, "behind"),
+        ("snapshot write write write restart_members snapshot", True, ""),
+    ],
+)
+def test_the_task_order(attempt, buttons, is_done, case):
+    """The snapshot must not cover an entry that n2 lacks."""
+    presses = (f"repair_lab.press({button!r}); repair_lab.wait(0.6)" for button in buttons.split())
+    outcome = attempt("order-task", "; ".join(presses))
     assert (outcome.is_done, outcome.case) == (is_done, case)
     assert "The check stopped" not in outcome.reply
