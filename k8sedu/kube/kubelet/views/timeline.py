@@ -14,7 +14,7 @@ from k8sedu.kube.kubelet.views.picture.headlines import (
     write_headline,
 )
 from k8sedu.kube.kubelet.views.picture.history import FilmError, History
-from k8sedu.kube.kubelet.views.picture.lanes import Lanes
+from k8sedu.kube.kubelet.views.picture.lanes import Lanes, name_lanes
 from k8sedu.kube.kubelet.views.picture.layout import Layout, Wishes
 from k8sedu.kube.kubelet.views.picture.moments import make_status_moment
 from k8sedu.kube.kubelet.views.picture.parts import ALL_PARTS
@@ -23,6 +23,7 @@ from k8sedu.language import Words, say
 from k8sedu.stage.plots import time_chart
 from k8sedu.stage.scenes.axis import HEIGHT, TimeAxis
 from k8sedu.stage.scenes.forms import PAGE, Period
+from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.stage.signatures import chart, cluster_chart
 from k8sedu.trace import Trace
@@ -54,7 +55,11 @@ class Containers(NamedTuple):
     def lay_out(self, period: Period, *, width: float, height: float) -> time_chart.Layout:
         """Draw a period. The names are part of the drawing, to the left of the Axes."""
         layout = self.layout
-        axis = TimeAxis(*period, layout.margin, layout.margin + width, 0, height)
+        left = layout.margin
+        if all(row.kind == "container" for row in layout.rows):  # their names may need less room
+            names = name_lanes(layout.history, layout.rows).values()
+            left = min(left, max((widest(name, weight=600) for name in names), default=0) + 12)
+        axis = TimeAxis(*period, left, left + width, 0, height)
         lanes = Lanes(layout.history, layout.rows, axis, period[1])
         return time_chart.Layout(axis, lanes.shapes, ())
 

@@ -284,7 +284,7 @@ class Filming:
         scene = self.artist.draw(moment, SLIDE, wishes, Window(self.period, self.period[1]))
         headline = write_headline(history, moment, wishes.pod or history.find_open_pod(moment))
         caption = point._replace(caption=_write_slide_caption(headline)).full_caption
-        scene = replace(scene, title="", caption=caption, height=max(scene.height, SLIDE.height))
+        scene = replace(scene, title="", caption=caption)
         return make_frame(moment, scene, is_key=True)
 
 

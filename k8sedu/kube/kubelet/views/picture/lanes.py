@@ -63,12 +63,7 @@ class Lanes:
         self.axis = axis
         self._history = history
         self._until_us = min(until_us, axis.end_us)
-        has_one_pod = len({row.pod for row in rows if row.pod}) == 1 == len(history.pods)
-        self._names = {
-            (row.pod, row.container): row.container if has_one_pod else f"{row.pod}/{row.container}"
-            for row in rows
-            if row.kind == "container"
-        }
+        self._names = name_lanes(history, rows)
         self._labels = label_names(self._names.values(), axis.left - 8, weight=600)
         shapes = list(axis.shapes())
         heights = [ROW_HEIGHTS[row.kind] for row in rows]
@@ -278,6 +273,16 @@ class Lanes:
             shapes.append(Line(f"{prefix}/effect", *ends, stroke="orange", arrow=True))
         opacity = since(mark.time_us)
         return Group(prefix, 0, 0, tuple(shapes), opacity=opacity, layer=NOTES, label=count)
+
+
+def name_lanes(history: History, rows: Sequence[Row]) -> dict[tuple[str, str], str]:
+    """Return the name of each container's lane, which includes the Pod if there are several."""
+    has_one_pod = len(history.pods) == 1
+    return {
+        (row.pod, row.container): row.container if has_one_pod else f"{row.pod}/{row.container}"
+        for row in rows
+        if row.kind == "container"
+    }
 
 
 def name_probe(kind: str, spec: Frozen) -> list[Words]:
