@@ -45,7 +45,7 @@ def build_container(rng, name, volumes):
     mounted = [volume for volume in volumes if rng.random() < 0.7]
     container["volumeMounts"] = [{"name": name, "mountPath": f"/{name}"} for name in mounted]
     if rng.random() < 0.4:
-        container["resources"] = {"limits": {"memory": "200Mi"}}
+        container["resources"] = {"requests": {"memory": "50Mi"}, "limits": {"memory": "200Mi"}}
     if rng.random() < 0.2:
         container["lifecycle"] = {"preStop": {"sleep": {"seconds": 3}}}
     return container

@@ -287,12 +287,8 @@ def _describe_sigterm(context: BeatContext) -> Words:
 
 
 def _describe_graceful_exit(context: BeatContext) -> Words:
-    return say(
-        "**{name} exits within its grace period.** {reason}",
-        "**{name} 在宽限期内结束。** {reason}",
-        name=context.name,
-        reason=describe_stop_cause(context.before, context.before.get("cause", "")),
-    )
+    name = context.name
+    return Words(f"**{name} exits within its grace period.**", f"**{name} 在宽限期内结束。**")
 
 
 def _describe_sigkill(context: BeatContext) -> Words:

@@ -15,14 +15,14 @@ from k8sedu.kube.kubelet.views.picture.headlines import (
 )
 from k8sedu.kube.kubelet.views.picture.history import FilmError, History
 from k8sedu.kube.kubelet.views.picture.lanes import Lanes, name_lanes
-from k8sedu.kube.kubelet.views.picture.layout import Layout, Wishes
+from k8sedu.kube.kubelet.views.picture.layout import CHART, Layout, Wishes
 from k8sedu.kube.kubelet.views.picture.moments import make_status_moment
 from k8sedu.kube.kubelet.views.picture.parts import ALL_PARTS
 from k8sedu.kube.kubelet.views.picture.states import SECOND_US
 from k8sedu.language import Words, say
 from k8sedu.stage.plots import time_chart
 from k8sedu.stage.scenes.axis import HEIGHT, TimeAxis
-from k8sedu.stage.scenes.forms import PAGE, Period
+from k8sedu.stage.scenes.forms import Period
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.stage.signatures import chart, cluster_chart
@@ -135,7 +135,7 @@ def _draw_chart(
         history.check_pod(pod)
     except FilmError as error:
         raise TimelineError(str(error)) from None
-    layout = Layout(history, PAGE, Wishes(ALL_PARTS - {"pod"}, pod=pod))
+    layout = Layout(history, CHART, Wishes(ALL_PARTS - {"pod"}, pod=pod))
     ending = make_status_moment(trace, min(period[1], trace.duration_us), "end")
     description = describe_lanes(layout, trace[ending.last].expect_frame(), ending.time_us)
     return time_chart.time_chart(

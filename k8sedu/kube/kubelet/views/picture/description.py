@@ -50,6 +50,8 @@ def describe_node(
             text = say("{a} of {b}", "{a} / {b}", a=used, b=mebibytes(capacity))
             facts = (Fact(text), *map(Fact, frame.node.pressure))
             yield StateRow(GAUGE_NAMES[name], facts, "resources pod")
+    if not frame.pods:
+        yield StateRow(GAUGE_NAMES["link"], (Fact(Words("no Pods", "没有 Pod")),), "pod")
     if action.verb is not None:
         target = join_with_and(
             [f"{action.pod}/{name}" for name in action.containers] or [action.pod]

@@ -36,6 +36,7 @@ from k8sedu.stage.scenes.descriptions import StateRow
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form, Period, Staging
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Shape
+from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Trace
 
 TITLE = Words("Inside a Pod", "Pod 的内部")
@@ -87,6 +88,8 @@ DETAILS = frozenset(
 PLAYING_S = 40
 """A long run plays faster, so that it takes about this long without its pauses."""
 MAX_SLIDE_CAPTION = 120
+"""The letters in two lines."""
+MAX_SLIDE_TITLE_WIDTH = 740
 Decorate: TypeAlias = Callable[[Scene, Trace, int], Scene]
 """Changes the scene of a step of a run."""
 _TIME = attrgetter("time_us")
@@ -290,7 +293,7 @@ class Filming:
 
 def _write_slide_caption(headline: Headline) -> Words:
     """Return a slide's one caption: the title, and the first sentence after it if that fits."""
-    title = say("**{x}.**", "**{x}。**", x=headline.title)
+    title = say("**{x}.**", "**{x}。**", x=fit(headline.title, MAX_SLIDE_TITLE_WIDTH))
     reason = split_caption(headline.caption).title
     if not reason.en or len(title.en) + len(reason.en) > MAX_SLIDE_CAPTION:
         return title

@@ -169,6 +169,8 @@ def _describe_pod(history: History, moment: Moment, name: str, pod: Frozen) -> H
 
 def _describe_eviction(name: str, pod: Frozen) -> Headline:
     title = say("The kubelet has evicted {n}", "kubelet 驱逐了 {n}", n=name)
+    if values_of(f"{{prefix}}{NODE_HAD_CONDITION}", pod.message):
+        title = say("The kubelet has rejected {n}", "kubelet 拒绝了 {n}", n=name)
     shortage = values_of(NODE_IS_LOW, pod.message)
     if shortage is None:
         return Headline(title, as_bilingual(pod.message.strip()))

@@ -7,6 +7,7 @@ parts that its author has not named.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from math import inf
 from typing import NamedTuple
 
 from k8sedu.kube.kubelet.views.picture.history import History
@@ -14,7 +15,7 @@ from k8sedu.kube.kubelet.views.picture.parts import ALL_PARTS
 from k8sedu.stage.layout.labels import Labels, label_names
 from k8sedu.stage.scenes.axis import HEIGHT as AXIS_HEIGHT
 from k8sedu.stage.scenes.box import Box
-from k8sedu.stage.scenes.forms import Form
+from k8sedu.stage.scenes.forms import PAGE, Form
 from k8sedu.trace import Frozen
 
 LINE = 17.0
@@ -39,6 +40,8 @@ MARGINS = {"page": 150.0, "slide": 146.0, "phone": 96.0}
 MAX_SLIDE_HEIGHT = 350.0
 """Up to this height, the letters on a slide are at least 20 px high."""
 MAX_STRETCH = 14.0
+CHART = PAGE._replace(height=inf)
+"""A chart grows with its lanes."""
 ROW_HEIGHTS = {"container": 37.0, "probe": 27.0, "memory": 32.0, "node": 42.0, "requests": 42.0}
 IN_POD = (
     "emptyDir",
@@ -217,7 +220,9 @@ class Layout:
             keys = [key for key in keys if not history.tracks[key].is_calm] or keys[:1]
         if self.is_node_short and "resources" in self.parts and brevity < 3:
             yield Row("node")
-        chosen = sorted(keys, key=lambda key: history.tracks[key].is_calm)[:MAX_LANES]
+        chosen = sorted(keys, key=lambda key: history.tracks[key].is_calm)
+        if self.form is not CHART:
+            del chosen[MAX_LANES:]
         for pod in dict.fromkeys(pod for pod, _ in keys):
             has_details = brevity == 0 or (brevity == 1 and pod == main_pod)
             for key in (key for key in keys if key[0] == pod and key in chosen):
