@@ -7,7 +7,7 @@ from bisect import bisect_right
 from operator import attrgetter
 from typing import NamedTuple
 
-from k8sedu.kube.kubelet.messages import NODE_IS_LOW
+from k8sedu.kube.kubelet.messages import NODE_HAD_CONDITION, NODE_IS_LOW
 from k8sedu.kube.kubelet.views.beats import before_and_after
 from k8sedu.kube.kubelet.views.captions import describe_beat
 from k8sedu.kube.kubelet.views.picture.history import History
