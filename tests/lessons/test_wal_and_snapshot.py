@@ -81,7 +81,7 @@ def test_the_task_silent(attempt, answer, is_done, case):
 )
 def test_the_task_order(attempt, buttons, is_done, case):
     """The snapshot must not cover an entry that n2 lacks."""
-    presses = (f"repair_lab.press({button!r}); repair_lab.wait(0.6)" for button in buttons.split())
+    presses = (f"lagging.press({button!r}); lagging.wait(0.6)" for button in buttons.split())
     outcome = attempt("order-task", "; ".join(presses))
     assert (outcome.is_done, outcome.case) == (is_done, case)
     assert "The check stopped" not in outcome.reply

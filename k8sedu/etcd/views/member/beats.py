@@ -142,7 +142,9 @@ class History:
         if step.kind in ("snapshot", "restart") and is_own:
             snapshot_index = step.detail.get("index", node["snapshot_index"])
         self._records[name] = records
-        rows = tuple(row for row in node["log"] if INDEX(row) > snapshot_index)
+        # A snapshot writes no entries, and can come before the Raft log's newest ones are written.
+        log = disk.rows if step.kind == "snapshot" and is_own else node["log"]
+        rows = tuple(row for row in log if INDEX(row) > snapshot_index)
         return disk.followed_by(rows, snapshot_index)
 
     def _add_fault(self, frame: ClusterFrame, others: dict[str, Any]) -> None:

@@ -36,6 +36,7 @@ ROW_NAMES = {
     "snapshot": Words("snapshot", "快照"),
 }
 NOTHING = {
+    "log": Words("no entries", "没有条目"),
     "store": Words("nothing applied", "尚未应用条目"),
     "database": Words("nothing saved", "尚未保存条目"),
     "snapshot": Words("none yet", "还没有"),

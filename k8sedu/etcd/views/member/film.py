@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from functools import cache, partial
 from operator import attrgetter
 
@@ -65,6 +66,11 @@ class Artist:
         peers = [peer.name for peer in history.opening.peers]
         self._lay_out = cache(lambda form, rows: Sheet(form, peers, pitch, rows))
 
+    def measure_height(self, form: Form, rows: frozenset[str]) -> float:
+        """Return the height of the paper for these rows. A slide is never lower than usual."""
+        bottom = self._lay_out(form, rows).bottom
+        return max(bottom, form.height) if form.name == "slide" else bottom
+
     def draw_frame(
         self,
         beat: Beat,
@@ -78,9 +84,7 @@ class Artist:
         is_own = beat.actor == history.member and beat.before is not beat.moment
         sheet = self._lay_out(form, rows)
         picture = Picture(sheet, beat.moment, history.commits, beat.event if is_own else "")
-        height = self._lay_out(form, ALL_ROWS).bottom
-        if form.name == "slide":
-            height = max(height, form.height)
+        height = self.measure_height(form, rows)
         title: str | Words = ""
         if caption is None:
             title, caption = narrate(beat, history.commits)
@@ -124,7 +128,10 @@ def member_film(
         return frame._replace(is_key=position in key_positions)
 
     def redraw(staging: Staging, position: int) -> Frame:
-        return draw(staging.form, staging.parts, position)
+        # A walkthrough adds rows as it goes, so its paper has room for all of them.
+        frame = draw(staging.form, staging.parts, position)
+        height = artist.measure_height(staging.form, ALL_ROWS)
+        return frame._replace(scene=replace(frame.scene, height=height))
 
     def draw_slides(rows: frozenset[str]) -> list[Frame]:
         return [

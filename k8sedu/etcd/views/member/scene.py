@@ -201,6 +201,13 @@ class Picture:
 
     def _draw_log(self) -> Iterator[Shape]:
         log = self.moment.log
+        if not log and not self.moment.is_down:
+            texts = [words.NOTHING["log"]]
+            bar = self.columns.left, self.columns.left
+            for label in place_text(
+                "log/text", texts, bar, self._find_rest(0), self.strips["log"].middle
+            ):
+                yield replace(label, fill="muted")
         count = count_rows(log, self.columns.folded)
         yield from self._draw_fold("log", count, log[count - 1] if count else None)
         for row in log[count:]:
