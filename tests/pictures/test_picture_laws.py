@@ -79,7 +79,6 @@ CHARTS = {
     "daemons": (runs.of_workloads, kube.views.node_timeline),
     "jobs": (runs.of_workloads, kube.views.job_timeline),
     "autoscaler": (runs.of_autoscaler, kube.views.scaling_timeline),
-    "containers": (runs.of_node, kubelet.views.container_timeline),
     "failover": (runs.of_proxy, proxy.views.failover_timeline),
 }
 SHARE = re.compile(r"(?<![\d.])(\d+) of (\d+)(?![\d.]|\s?[A-Z%])")

@@ -18,8 +18,12 @@ from support.run_laws import check_lines
 
 from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.messages import failed_probe
-from k8sedu.kube.kubelet.views.picture.layout import Wishes
+from k8sedu.kube.kubelet.views.picture.history import History
+from k8sedu.kube.kubelet.views.picture.layout import CHART, Layout, Wishes
 from k8sedu.kube.kubelet.views.picture.live import draw_live_film
+from k8sedu.kube.kubelet.views.picture.parts import ALL_PARTS
+from k8sedu.kube.kubelet.views.timeline import Containers
+from k8sedu.stage.scenes.scene import walk
 
 SEEDS = [*range(4), *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(4, 150))]
 
@@ -172,6 +176,21 @@ def test_the_picture_is_legible_and_whole_in_every_form(seed):
     check_parts(film)
     # The description does not shorten a text to fit its room.
     check_descriptions(film, ignored="pod/.*/(ready|status|qos|memory|restarts)")
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_chart_has_every_container_and_marks_every_fault(seed):
+    """Each mark stands at the time of its line."""
+    run = run_of(seed)
+    subject = Containers(Layout(History(run), CHART, Wishes(ALL_PARTS - {"pod"})))
+    axis, shapes, _ = subject.lay_out(subject.extent, width=500, height=subject.least_height)
+    ids = {shape.id for shape in shapes}
+    for pod, spec in draw_story(seed).pods.items():
+        for container in spec["initContainers"] + spec["containers"]:
+            assert f"lane/{pod}/{container['name']}/name" in ids
+    ticks = [shape.x1 for shape in walk(shapes) if re.fullmatch("lane/.*/tick", shape.id)]
+    for line in (line for line in run.script if line.kind not in ("exec", "send")):
+        assert round(axis.x(line.time_us), 1) in ticks, line
 
 
 @pytest.mark.parametrize("seed", SEEDS)

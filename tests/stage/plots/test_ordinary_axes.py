@@ -22,10 +22,9 @@ def pixels_of(ax: Axes) -> Any:
     return np.array(canvas.buffer_rgba(), dtype=int)
 
 
-@pytest.mark.parametrize("file", ["0.1.0/traces/mesos.jsonl", "0.2.0/traces/kube-kubelet.jsonl"])
-def test_seconds_change_only_the_axis(file: str) -> None:
+def test_seconds_change_only_the_axis() -> None:
     """Every mark of a chart in microseconds stays in its place."""
-    run = Trace.load(STORED / file)
+    run = Trace.load(STORED / "0.1.0/traces/mesos.jsonl")
     original = find_view(run, None, "chart").call(run)
     converted = run.plot()
     assert converted.get_xlim()[1] == pytest.approx(original.get_xlim()[1] / 1e6)

@@ -87,8 +87,8 @@ DETAILS = frozenset(
 """The kinds of moments that a slide always shows, and those that it shows if it has room."""
 PLAYING_S = 40
 """A long run plays faster, so that it takes about this long without its pauses."""
-MAX_SLIDE_CAPTION = 120
-"""The letters in two lines."""
+MAX_SLIDE_CAPTION = 66
+"""The letters in one line of a slide's caption. Only the last caption may have two lines."""
 MAX_SLIDE_TITLE_WIDTH = 740
 Decorate: TypeAlias = Callable[[Scene, Trace, int], Scene]
 """Changes the scene of a step of a run."""
@@ -286,15 +286,15 @@ class Filming:
         history = self.artist.history
         scene = self.artist.draw(moment, SLIDE, wishes, Window(self.period, self.period[1]))
         headline = write_headline(history, moment, wishes.pod or history.find_open_pod(moment))
-        caption = point._replace(caption=_write_slide_caption(headline)).full_caption
+        lines = 2 if point is self.story[-1] else 1
+        caption = point._replace(caption=_write_slide_caption(headline, lines)).full_caption
         scene = replace(scene, title="", caption=caption)
         return make_frame(moment, scene, is_key=True)
 
 
-def _write_slide_caption(headline: Headline) -> Words:
+def _write_slide_caption(headline: Headline, lines: int) -> Words:
     """Return a slide's one caption: the title, and the first sentence after it if that fits."""
     title = say("**{x}.**", "**{x}。**", x=fit(headline.title, MAX_SLIDE_TITLE_WIDTH))
     reason = split_caption(headline.caption).title
-    if not reason.en or len(title.en) + len(reason.en) > MAX_SLIDE_CAPTION:
-        return title
-    return say("{a} {b}.", "{a}{b}。", a=title, b=reason)
+    caption = say("{a} {b}.", "{a}{b}。", a=title, b=reason)
+    return caption if len(caption.en.replace("**", "")) <= lines * MAX_SLIDE_CAPTION else title

@@ -51,6 +51,25 @@ def find_event(history: History, moment: Moment) -> Moment | None:
 
 def write_headline(history: History, moment: Moment, pod: str) -> Headline:
     """Return the headline of a moment. Without an event, it says how the open Pod is doing."""
+    headline = _choose_headline(history, moment, pod)
+    if headline.caption.en:
+        return headline
+    event = find_event(history, moment)
+    name = event.pod if event and event.pod else pod
+    return headline._replace(caption=_quote_status(history.trace[moment.last].expect_frame(), name))
+
+
+def _quote_status(frame: Frozen, name: str) -> Words:
+    if not name:
+        return Words("The kubelet is waiting for its first Pod.", "kubelet 在等待第一个 Pod。")
+    if name not in frame.pods:
+        return say("The Pod {n} is not on the node.", "Pod {n} 不在节点上。", n=name)
+    pod = frame.pods[name]
+    forms = "kubectl lists {n} as {status}.", "kubectl 显示 {n} 的状态是 {status}。"
+    return say(*forms, n=name, status=pod.status)
+
+
+def _choose_headline(history: History, moment: Moment, pod: str) -> Headline:
     event = find_event(history, moment) or _find_lasting_event(history, moment, pod)
     pods = history.trace[moment.last].expect_frame().pods
     if event is not None:
