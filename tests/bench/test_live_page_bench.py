@@ -49,7 +49,7 @@ FIRST_CLICKS: dict[str, dict[str, object]] = {
     "swarm.update_lab": {"control": "bad", "value": True},
     "borg.lab": {"action": "crash", "shape": "machine/m1"},
     "kube.lab": {"control": "replicas", "value": 5},
-    "kube.pod_lab": {"action": "delete", "shape": "house/web"},
+    "kube.pod_lab": {"action": "delete", "shape": "pod/web"},
     "kube.practice": {"action": "cordon", "shape": "node/node-1"},
     "kube.replicas_lab": {"control": "replicas", "value": 5},
     "kube.proxy.lab": {"control": "rate", "value": 20},

@@ -126,7 +126,7 @@ def test_the_pod_lab_runs_and_takes_a_probe(in_lab: InLab) -> None:
     page.keyboard.press("Escape")
     click(page, "Settings that start over")
     page.get_by_role("checkbox", name="startup probe").check()
-    page.get_by_role("slider", name="startup: failureThreshold").wait_for()
+    page.get_by_role("slider", name="startup threshold").wait_for()
     page.get_by_text("started over with your script").wait_for()
     assert line.count() == 1
     watched.no_failed_requests()

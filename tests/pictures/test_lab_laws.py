@@ -54,7 +54,9 @@ REVERSES = {
     **dict.fromkeys(
         ("isolate", "partition", "lose-network", "disconnect"), frozenset({"reconnect"})
     ),
-    **dict.fromkeys(("break liveness", "break readiness", "fill"), frozenset({"mend"})),
+    **dict.fromkeys(
+        ("break liveness", "break readiness", "break startup", "fill"), frozenset({"mend"})
+    ),
     **dict.fromkeys(("send 50", "send 200"), frozenset({"send 0"})),
     "taint": {"untaint"},
     **dict.fromkeys(("cordon", "drain"), frozenset({"uncordon"})),

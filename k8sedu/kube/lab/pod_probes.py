@@ -35,17 +35,16 @@ class _Field(NamedTuple):
     """A number in a probe."""
 
     attribute: str
-    label: str
-    """The field's name in a manifest."""
+    label: Words
     low: int
     high: int
     form: str
 
 
 FIELDS = {
-    "period": _Field("period_seconds", "periodSeconds", 1, 30, "{} s"),
-    "threshold": _Field("failure_threshold", "failureThreshold", 1, 20, "{}"),
-    "delay": _Field("initial_delay_seconds", "initialDelaySeconds", 0, 60, "{} s"),
+    "period": _Field("period_seconds", Words("period", "周期"), 1, 30, "{} s"),
+    "threshold": _Field("failure_threshold", Words("threshold", "阈值"), 1, 20, "{}"),
+    "delay": _Field("initial_delay_seconds", Words("delay", "延迟"), 0, 60, "{} s"),
 }
 SETTINGS: dict[str, tuple[ProbeKind, _Field | None]] = {
     **{kind: (kind, None) for kind in PROBES},
@@ -67,7 +66,7 @@ def list_probe_settings(manifest: str) -> Iterator[Control]:
             value = getattr(probe, field.attribute)
             yield Slider(
                 id=f"{kind}_{name}",
-                label=Words(f"{kind}: {field.label}", f"{label.zh}：{field.label}"),
+                label=Words(f"{kind} {field.label.en}", label.zh + field.label.zh),
                 low=field.low,
                 high=max(field.high, value),
                 step=1,
@@ -88,7 +87,7 @@ def change_probe(manifest: str, behavior: str, setting: str, value: object) -> s
         forms = "{name} has no {probe}; switch it on first.", "{name} 没有{probe}，请先开启它。"
         raise LabActionError(say(*forms, name=chosen.name, probe=PROBES[kind]).in_())
     if field is not None and read_number(value) < field.low:
-        raise LabActionError(f"got {value} for {field.label}, expected at least {field.low}.")
+        raise LabActionError(f"got {value} for {setting}, expected at least {field.low}.")
 
     def change(pod: Pod, container: Container) -> Container:
         if container.name != chosen.name:

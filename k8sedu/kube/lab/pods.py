@@ -246,7 +246,8 @@ class PodLaboratory(RunningLab):
         self.history.change(plan)
         notice = describe_replaced_actions(len(old.lines) - len(plan.lines))
         notice = notice or (STARTS_OVER if plan.lines else "")
-        return replace(self.build_film(), start=0, plays=True, notice=notice)
+        film = self.build_film()
+        return replace(film, start=0, plays=True, until=len(film.frames) - 1, notice=notice)
 
     def _remove_line(self, number: int) -> Document:
         plan = self.history.done
@@ -383,7 +384,6 @@ class PodLaboratory(RunningLab):
             "manifest",
             Words("the Pods (Ctrl+Enter runs them)", "Pod 清单（Ctrl+Enter 运行）"),
             plan.manifest,
-            rows=16,
         )
 
 
