@@ -38,6 +38,7 @@ IN_SMALL = None
 FIRST_CLICKS: dict[str, dict[str, object]] = {
     "raft.lab": {"action": "stop", "shape": "node/n5"},
     "etcd.lab": {"control": "command", "value": "put /a 1"},
+    "etcd.member_lab": {"control": "write"},
     "etcd.request_lab": {"control": "stop_leader"},
     "etcd.term_lab": {"control": "stop_leader"},
     "etcd.lease_lab": {"control": "stop_leader"},
@@ -48,7 +49,7 @@ FIRST_CLICKS: dict[str, dict[str, object]] = {
     "swarm.update_lab": {"control": "bad", "value": True},
     "borg.lab": {"action": "crash", "shape": "machine/m1"},
     "kube.lab": {"control": "replicas", "value": 5},
-    "kube.pod_lab": {"action": "delete", "shape": "house/web"},
+    "kube.pod_lab": {"action": "delete", "shape": "pod/web"},
     "kube.practice": {"action": "cordon", "shape": "node/node-1"},
     "kube.replicas_lab": {"control": "replicas", "value": 5},
     "kube.proxy.lab": {"control": "rate", "value": 20},

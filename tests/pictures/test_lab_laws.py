@@ -32,6 +32,7 @@ LATER: dict[str, Act] = {
     "raft.lab": {"control": "stop_leader"},
     "etcd.lab": {"control": "command", "value": "put /b 2"},
     "etcd.lease_lab": {"control": "stop_leader"},
+    "etcd.member_lab": {"control": "write"},
     "etcd.request_lab": {"control": "stop_leader"},
     "etcd.term_lab": {"control": "stop_leader"},
     "docker.lab": {"control": "host"},
@@ -53,7 +54,9 @@ REVERSES = {
     **dict.fromkeys(
         ("isolate", "partition", "lose-network", "disconnect"), frozenset({"reconnect"})
     ),
-    **dict.fromkeys(("break liveness", "break readiness", "fill"), frozenset({"mend"})),
+    **dict.fromkeys(
+        ("break liveness", "break readiness", "break startup", "fill"), frozenset({"mend"})
+    ),
     **dict.fromkeys(("send 50", "send 200"), frozenset({"send 0"})),
     "taint": {"untaint"},
     **dict.fromkeys(("cordon", "drain"), frozenset({"uncordon"})),
