@@ -1,8 +1,9 @@
 """A deck as one self-contained HTML file.
 
 Each slide is a sheet of 1280 × 720, laid out by `deck.css`. When the deck opens, `fit.js` and
-`split.js` make each slide fit, and `deck.js` gives a film the remaining space. `steps.js` makes its
-steps fragments of reveal.js. The file contains the player only once.
+`split.js` make each slide fit, `columns.js` divides it between a text and a film, and `deck.js` gives
+a film the remaining space. `steps.js` makes its steps fragments of reveal.js. The file contains the
+player only once.
 
 Left out: custom themes. As everywhere in k8sedu, there is a light and a dark theme.
 """
@@ -19,6 +20,7 @@ from k8sedu.markup import charts
 from k8sedu.markup.branding import Branding
 from k8sedu.markup.prose import plain, require_offline
 from k8sedu.slides import reveal
+from k8sedu.slides.film_sizes import write_film_sizes
 from k8sedu.slides.structure import Block, Deck, Slide
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme
@@ -95,7 +97,7 @@ def _render_scripts(deck: Deck, slides_html: str, *, notes: bool) -> list[str]:
 def _bundle_modules() -> str:
     """Join the deck's modules into a plain script, which a site can also load from a USB drive."""
     modules = "".join(
-        _read_resource(f"slides/{name}.js") for name in ("split", "fit", "steps", "deck")
+        _read_resource(f"slides/{name}.js") for name in ("split", "columns", "fit", "steps", "deck")
     )
     # In one script, the modules share a scope: drop each import, and the keyword `export`.
     script = re.sub(r"(?m)^(?:import .*|export )", "", modules)
@@ -191,16 +193,17 @@ def _number_fragments(html: str) -> str:
 
 
 def _render_columns(blocks: list[Block]) -> str:
+    numbers = sorted({block.column for block in blocks})
+    if len(numbers) < 2:
+        return "".join(map(_render_block, blocks))
     columns = [
-        [_render_block(block) for block in blocks if block.column == number]
-        for number in sorted({block.column for block in blocks})
+        [_render_block(block, is_in_column=True) for block in blocks if block.column == number]
+        for number in numbers
     ]
-    if len(columns) < 2:
-        return "".join(part for column in columns for part in column)
     picture_columns = {
         block.column for block in blocks if block.kind in {"film", "picture", "chart"}
     }
-    has_picture = [number in picture_columns for number in range(len(columns))]
+    has_picture = [number in picture_columns for number in numbers]
     # A column with a picture is wider than one with only text.
     picture_share = 1 if all(has_picture) else 1.35
     shares = " ".join(f"minmax(0, {picture_share if is_wide else 1}fr)" for is_wide in has_picture)
@@ -208,7 +211,7 @@ def _render_columns(blocks: list[Block]) -> str:
     return f'<div class="columns" style="grid-template-columns: {shares}">{inner}</div>'
 
 
-def _render_block(block: Block) -> str:
+def _render_block(block: Block, *, is_in_column: bool = False) -> str:
     opening_tag = f'<div class="{block.kind}"'
     if block.fragment:
         step = f' data-step="{block.step}"' if block.step else ""
@@ -219,6 +222,8 @@ def _render_block(block: Block) -> str:
             "still": None if block.still is None else int(block.still),
             "answer": block.clicks.answer,
         }
+        if is_in_column and (sizes := write_film_sizes(block.html)):
+            attributes["sizes"] = escape(sizes)
         data = "".join(
             f' data-{key}="{value}"' for key, value in attributes.items() if value is not None
         )

@@ -1,6 +1,7 @@
 // Make a slide fit: choose the largest font size, split the slide if even the smallest is too large, and scale what cannot be split.
 // This runs in the reader's browser, because its fonts may differ from those of the build.
 
+import { arrangeColumns, layOutFilms } from "./columns.js";
 import { all, bodyOf, chooseBreaks, split, wrapColumns } from "./split.js";
 
 const TYPE = [40, 36, 32, 28, 25, 22.5, 20.5]; // px on a sheet of 1280 × 720: the smallest is still 2.8 % of the sheet's height
@@ -157,7 +158,8 @@ function splitAndScale(sheet) {
 function fitSheet(sheet) {
   claimRoom(sheet);
   const sizes = sheet.querySelector(".picture, .film, .chart, .scrolled") ? TYPE_WITH_PICTURE : TYPE;
-  if (setTypeForCode(sheet, sizes) || setType(sheet, sizes)) return { by: "", parts: [sheet], scale: 1, rest: "" };
+  const fitText = (/** @type {() => boolean} */ isAcceptable) => sizes.some((size) => setType(sheet, [size]) && isAcceptable());
+  if (arrangeColumns(sheet, fitText) || setTypeForCode(sheet, sizes) || setType(sheet, sizes)) return { by: "", parts: [sheet], scale: 1, rest: "" };
   const by = overflowOf(sheet);
   const fonts = all(sheet, ":scope > :is(.heading, .footer)").map(shrinkFont);
   const parts = Math.min(...fonts) < 1 && setType(sheet, sizes) ? [sheet] : splitAndScale(sheet);
@@ -174,6 +176,7 @@ export function fitSheets(sheets) {
   for (const fold of all(document, ".sheet :is(.prose, .html, .table) details:not([open])")) fold.dataset.folded = "";
   showAll(true);
   const results = sheets.map(fitSheet);
+  results.flatMap(({ parts }) => parts).forEach(layOutFilms);
   showAll(false);
   return results;
 }

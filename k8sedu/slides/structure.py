@@ -5,7 +5,7 @@ start a slide, `fragment` waits for a key, `notes` contains speaker notes, `skip
 leave the cell out, `hide-input` shows the result without its code, and `column` starts a second
 column. A cell without a slide type that follows a fragment appears with it. In a notebook without
 any of these, a heading starts a slide, and so does a cell that does not fit on the current one. A
-film below long code always gets its own slide.
+film below long code gets its own slide, unless it begins a column.
 
 The height of a cell is only estimated here. Later, a browser measures every slide (`fit`).
 
@@ -249,6 +249,7 @@ def _group_into_slides(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slid
             needed_lines is not None
             and used_lines + needed_lines > max_lines
             and not has_only_heading
+            and not piece.cell.is_marked_as("column")
         )
         starts_slide, is_subslide = _decide_slide_break(piece, is_manual=is_manual, is_full=is_full)
         # An overflow is a slide that begins only because the previous one is full.
@@ -261,6 +262,7 @@ def _group_into_slides(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slid
             used_lines = 0.0
         if piece.cell.is_marked_as("column"):
             column += 1
+            used_lines = 0.0
         # A walkthrough that opens with its answer must not appear together with the question.
         is_all_answer = any(block.clicks.answer == 0 for block in piece.blocks)
         waits_for_click = piece.cell.is_marked_as("fragment") or (
@@ -280,10 +282,26 @@ def _add_blocks(slide: Slide, piece: Piece, *, step: int, column: int) -> None:
     if piece.heading and slide.cell != piece.cell.id:  # the slide already has its own heading
         blocks.insert(0, Block("prose", f"<h3>{piece.heading}</h3>", piece.cell.id))
     is_answer = piece.cell.is_marked_as("answer")
+    code_column = column - 1 if _puts_film_beside_text(piece, slide) else column
     slide.blocks += [
-        replace(block, fragment=step > 0, step=step, column=column, is_answer=is_answer)
+        replace(
+            block,
+            fragment=step > 0,
+            step=step,
+            column=code_column if block.kind == "code" else column,
+            is_answer=is_answer,
+        )
         for block in blocks
     ]
+
+
+def _puts_film_beside_text(piece: Piece, slide: Slide) -> bool:
+    """Return whether a film needs its column for itself, so that its code joins the text."""
+    return (
+        piece.cell.is_marked_as("column")
+        and any(block.kind == "film" for block in piece.blocks)
+        and not any(block.kind in {"film", "picture", "chart"} for block in slide.blocks)
+    )
 
 
 def _lines_needed(pieces: Sequence[Piece]) -> list[float | None]:
@@ -308,7 +326,11 @@ def _is_style_sheet(piece: Piece) -> bool:
 
 def _is_introduction(piece: Piece, next_piece: Piece) -> bool:
     """Return whether a minor heading, or a text that ends in a colon, leads to the next piece."""
-    if piece.cell.kind != "markdown" or next_piece.heading:
+    if (
+        piece.cell.kind != "markdown"
+        or next_piece.heading
+        or next_piece.cell.is_marked_as("column")
+    ):
         return False
     if not piece.blocks:
         return piece.level > 3
@@ -325,7 +347,7 @@ def _decide_slide_break(piece: Piece, *, is_manual: bool, is_full: bool) -> tupl
         return piece.cell.is_marked_as("slide", "subslide"), piece.cell.is_marked_as("subslide")
     if piece.level in {1, 2}:
         return True, False
-    return is_full or piece.level == 3, True
+    return is_full or (piece.level == 3 and not piece.cell.is_marked_as("column")), True
 
 
 def _start_slide(piece: Piece, slides: Sequence[Slide], *, is_subslide: bool) -> Slide:
@@ -444,6 +466,7 @@ def _split_code_piece(piece: Piece) -> Iterator[Piece]:
     if (
         code.kind == "code"
         and lines > ABOVE_FILM
+        and not piece.cell.is_marked_as("column")
         and any(block.kind == "film" for block in results)
     ):
         yield replace(piece, blocks=(code,), lines=_CODE_LINE_HEIGHT * lines)

@@ -242,7 +242,7 @@
       kind: "film",
       box: boxOf(film.closest(".film")),
       caption_size: px(style.fontSize) * Number(film.parentElement.dataset.scale),
-      film: JSON.stringify({ ...player.model.get("document"), phone: undefined }),
+      film: JSON.stringify({ ...player.model.get("document"), lecture: player.slides, phone: undefined }),
       is_short: player.isShort,
       still: "still" in film.closest(".film").dataset ? clock.index : null,
     });

@@ -72,7 +72,7 @@ export class Player {
   // A film may have a shorter one with larger letters for lectures. A telephone shows the film's own form for phones; without one, the one that fits
   // better, in a layout of its own. Where a click stops a server in a laboratory, it is always the whole one.
   decoded() {
-    const whole = this.model.get("document"), { defaults, theme, language, lecture, phone, controls, menus } = whole;
+    const whole = this.model.get("document"), { defaults, theme, language, phone, controls, menus } = whole, lecture = this.slides;
     const short = () => lecture && decodeFilm({ ...lecture, defaults, theme, language, isShort: true });
     let film;
     if (!this.isTelephone) film = (this.isLecture && short()) || decodeFilm(whole);
@@ -83,6 +83,11 @@ export class Player {
     film.fills = Boolean(film.isShort || (this.isLecture && film.is_walkthrough && film.frames[0].viewport.length));
     if (film.fills && !film.isShort) film.paper = SLIDE_PAPER;
     return film;
+  }
+
+  get slides() {
+    const { lecture, phone } = this.model.get("document");
+    return this.el.closest(".film[data-narrow]") ? { ...phone, paper: SLIDE_PAPER } : lecture;
   }
 
   get isShort() {
