@@ -1,7 +1,7 @@
 """How much room an animation needs on a slide, so that its labels are legible.
 
 A deck arranges its columns before the players start (`columns.js`). So the sizes are read from the
-cell's output. A walkthrough has two layouts: the wide one for slides, and the narrow one for phones.
+cell's output. A walkthrough has two layouts: a wide one for slides, and a narrow one for phones.
 
 Left out: a narrow layout for other animations, whose steps for a phone are not those of a slide.
 """
@@ -24,7 +24,7 @@ from k8sedu.stage.scenes.forms import LETTER, SLIDE
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Group, Label, Shape
-from k8sedu.stage.scenes.text_metrics import text_width
+from k8sedu.stage.scenes.text_metrics import measure_caption
 from k8sedu.stage.scenes.zoom import MAX_ZOOM_SCALE
 
 NOTE_PREFIX = "pen/"
@@ -53,7 +53,7 @@ def write_film_sizes(player: str) -> str:
     sizes: dict[str, object] = {
         "wide": measure_room(wide),
         "zooms": wide[0].viewport is not None,
-        "caption_em": max(text_width(caption, 1) for caption in captions),
+        "caption_em": max(measure_caption(caption, 1) for caption in captions),
     }
     if whole.is_walkthrough and "phone" in encoded:
         narrow = _list_scenes(decode(encoded["phone"]), stops)

@@ -398,7 +398,7 @@ class _Reader:
         body = self.template.content.bodies[0]
         size = min(element["caption_size"], max(body.size, SMALLEST_CAPTION))
         line_width = width / (BOLD if self.template.is_own else WIDER_FONT)
-        line_counts = (len(wrap(text, line_width, size)) for text in pages.captions if text)
+        line_counts = (len(wrap(text, line_width, size)) for text in pages.marked_captions if text)
         caption_height = min(
             max(line_counts, default=0) * size * NATURAL_LEADING * body.spacing, height / 2
         )

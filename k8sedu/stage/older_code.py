@@ -1,4 +1,4 @@
-"""The rankings that release 0.4.0 offered; `k8sedu.stage.animation.story` has replaced them.
+"""Functions of earlier releases, which `animation.story` and `scenes.emphasis` have replaced.
 
 Only older programs use them, through the table in `k8sedu/loading/older_paths.py`.
 """
@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import TypeVar
 
 from k8sedu.stage.animation.lecture import MAX_LECTURE_STEPS
+from k8sedu.stage.scenes.emphasis import split_spans
 
 Step = TypeVar("Step")
 
@@ -78,3 +79,12 @@ class Ranking:
             return None
         self._seen[kind] += 1
         return rank + 2 * repeat_count
+
+
+def strong_parts(text: str) -> list[tuple[str, bool]]:
+    """Split a caption into parts, each with a flag for bold.
+
+    >>> strong_parts("**n4 votes:** it has not voted yet.")
+    [('n4 votes:', True), (' it has not voted yet.', False)]
+    """
+    return [(span.text, span.is_bold) for span in split_spans(text)]

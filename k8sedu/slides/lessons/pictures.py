@@ -20,6 +20,7 @@ from k8sedu.stage.animation.lecture import WIDTH, lecture
 from k8sedu.stage.browser.embedding import page_part
 from k8sedu.stage.rendering.dark_theme import combine_themes_in_html
 from k8sedu.stage.rendering.svg import bare_still
+from k8sedu.stage.scenes.emphasis import strip_emphasis
 from k8sedu.stage.scenes.forms import SLIDE
 from k8sedu.stage.widgets.explore import Explorer
 from k8sedu.stage.widgets.player import Player
@@ -92,7 +93,7 @@ def write_table(table: pd.DataFrame) -> str:
 
 
 def _draw_still(frame: Frame, film: Document) -> str:
-    label = localize(frame.scene.caption or film.title, None).replace("**", "")
+    label = strip_emphasis(localize(frame.scene.caption or film.title, None))
     draw = partial(bare_still, frame.scene, frame.time_us, label=label)
     return combine_themes_in_html(draw(theme="light"), draw(theme="dark"))
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import unicodedata
 from functools import lru_cache
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 import numpy as np
 from matplotlib.font_manager import FontProperties
@@ -15,7 +15,7 @@ from matplotlib.path import Path
 from matplotlib.textpath import text_to_path
 
 from k8sedu.stage.export.options import ExportError
-from k8sedu.stage.rendering.fonts import LATIN, add_fallback_fonts, explain_missing
+from k8sedu.stage.rendering.fonts import LATIN, LATIN_CODE, add_fallback_fonts, explain_missing
 from k8sedu.stage.rendering.marks import Run
 
 EM = 100
@@ -44,7 +44,9 @@ def font_of(run: Run, size: float) -> FontProperties:
 @lru_cache(maxsize=4096)
 def _find_font(run: Run) -> FontProperties:
     weight = "bold" if run.is_bold else "normal"
-    latin = FontProperties(family=[LATIN], style="normal", weight=weight, size=EM)
+    style: Literal["oblique", "normal"] = "oblique" if run.is_italic else "normal"
+    family = LATIN_CODE if run.is_code else LATIN
+    latin = FontProperties(family=[family], style=style, weight=weight, size=EM)
     font, missing = add_fallback_fonts(latin, run.text)
     if missing:
         raise ExportError(explain_missing(missing))

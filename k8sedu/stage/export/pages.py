@@ -25,14 +25,21 @@ from k8sedu.stage.animation.document import Document
 from k8sedu.stage.animation.excerpts import replace_captions, retitle_film, select_film_steps
 from k8sedu.stage.export.options import Options, frame_number
 from k8sedu.stage.rendering.card import card_of, full_width
-from k8sedu.stage.rendering.marks import Mark, Pen, Run, Style, flatten_to_marks, text_mark
+from k8sedu.stage.rendering.marks import (
+    Mark,
+    Pen,
+    Run,
+    Style,
+    flatten_to_marks,
+    make_runs,
+    text_mark,
+)
 from k8sedu.stage.rendering.svg import beside_title
 from k8sedu.stage.scenes.descriptions import join_rows
+from k8sedu.stage.scenes.emphasis import balance_markers, split_spans, strip_emphasis
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.text_metrics import (
     BOLD,
-    balance_bold_markers,
-    strong_parts,
     text_width,
     widest,
     wrap,
@@ -139,9 +146,14 @@ class Pages:
         )
 
     @property
+    def marked_captions(self) -> list[str]:
+        """The captions with the markers of their emphasis, which `wrap` takes into account."""
+        return [self._caption_at(step) for step in self.steps]
+
+    @property
     def captions(self) -> list[str]:
         """The caption of each page as plain text."""
-        return [self._caption_at(step).replace("**", "") for step in self.steps]
+        return list(map(strip_emphasis, self.marked_captions))
 
     def __len__(self) -> int:
         """Return the number of pages."""
@@ -154,7 +166,7 @@ class Pages:
     def page(self, step: int) -> Page:
         """Return any frame from `first` to `last` as a page."""
         text_step = self._find_text_step(step)
-        caption = self._caption_at(text_step).replace("**", "")
+        caption = strip_emphasis(self._caption_at(text_step))
         return Page(step, self._title_at(text_step), caption, self.marks(step))
 
     def describe_state(self, step: int) -> str:
@@ -238,12 +250,12 @@ class Pages:
 
     def _wrap_caption(self, step: int) -> list[str]:
         text = self._caption_at(step) if self.options.caption else ""
-        bold = "".join(part for part, is_strong in strong_parts(text) if is_strong)
+        bold = "".join(span.text for span in split_spans(text) if span.is_bold)
         # `wrap` measures regular letters. So leave room for the wider bold ones, but no more than
         # a fully bold line would need.
         bold_excess = (BOLD - 1) * text_width(bold, self._caption_size)
         line_width = max(self._inner_width - bold_excess, self._inner_width / BOLD)
-        return balance_bold_markers(wrap(text, line_width, self._caption_size)) if text else []
+        return balance_markers(wrap(text, line_width, self._caption_size)) if text else []
 
     def _draw_picture(self, scene: Scene, pen: Pen) -> Iterator[Mark]:
         corner = self._margin, self._top
@@ -283,8 +295,7 @@ class Pages:
         size = self._caption_size
         for row, line in enumerate(self._wrap_caption(text_step)):
             y = self._bottom + self._margin / 2 + size * (1 + LINE_HEIGHT * row)
-            runs = tuple(Run(part, 600 if strong else 400) for part, strong in strong_parts(line))
-            yield text_mark(f"#caption/{row}", (left, y), runs, ink, size=size)
+            yield text_mark(f"#caption/{row}", (left, y), make_runs(line), ink, size=size)
 
 
 def _make_ids_unique(marks: Iterator[Mark]) -> Iterator[Mark]:

@@ -22,8 +22,9 @@ from k8sedu.stage.export.template import HEIGHT, WIDTH
 from k8sedu.stage.rendering.card import full_width
 from k8sedu.stage.rendering.marks import Pen
 from k8sedu.stage.rendering.svg import beside_title
+from k8sedu.stage.scenes.emphasis import split_spans
 from k8sedu.stage.scenes.motion import text_at
-from k8sedu.stage.scenes.text_metrics import BOLD, strong_parts, widest, wrap
+from k8sedu.stage.scenes.text_metrics import BOLD, widest, wrap
 from k8sedu.stage.scenes.theme import colour
 
 SIDE = 40
@@ -95,14 +96,21 @@ class Pictures:
         return any(frame.is_answer for frame in self._pages.document.frames[: step + 1])
 
     def caption_markup(self, step: int) -> str:
-        """Return the caption of a step, with `**` around its bold parts."""
+        """Return the caption of a step, with the markers of its emphasis."""
         frame = self._pages.document.frames[step]
         return text_at(frame.scene.caption, frame.time_us, self._pages.language)
 
     def caption(self, step: int, box: Box, size: float) -> Iterator[TextBox]:
         """Yield the caption of a step, if it has one."""
         runs = tuple(
-            Run(text, size, is_bold=bold) for text, bold in strong_parts(self.caption_markup(step))
+            Run(
+                span.text,
+                size,
+                is_bold=span.is_bold,
+                is_italic=span.is_italic,
+                is_code=span.is_code,
+            )
+            for span in split_spans(self.caption_markup(step))
         )
         if runs:
             yield TextBox(f"{self._prefix}#caption", box, (Paragraph(runs),))
@@ -130,10 +138,13 @@ def _build_slides(pages: Pages) -> Iterator[Slide]:
     boxes = (text.box for headline in headlines for text in headline)
     top = GAP + max((box.y + box.height for box in boxes), default=0)
     are_short = all(
-        len(wrap(text, inner_width / BOLD, SHORT_CAPTION_SIZE)) <= 1 for text in captions
+        len(wrap(text, inner_width / BOLD, SHORT_CAPTION_SIZE)) <= 1
+        for text in pages.marked_captions
     )
     size = SHORT_CAPTION_SIZE if are_short or pages.document.is_walkthrough else CAPTION_SIZE
-    caption_height = _measure_tallest(captions, inner_width, size) if pages.options.caption else 0
+    caption_height = (
+        _measure_tallest(pages.marked_captions, inner_width, size) if pages.options.caption else 0
+    )
     caption_box = Box(SIDE, HEIGHT - EDGE - caption_height, inner_width, caption_height)
     picture_box = Box(SIDE, top, inner_width, caption_box.y - GAP - top)
     # Without a heading, a walkthrough's sentences are the titles, and so make up the outline.

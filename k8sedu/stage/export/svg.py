@@ -19,7 +19,7 @@ from k8sedu.stage.export.pages import Pages
 from k8sedu.stage.export.playback import Playback, Shot
 from k8sedu.stage.export.tracks import Track, corners, tracks_of
 from k8sedu.stage.rendering.alternatives import NOT_IN_XML, join_sentences
-from k8sedu.stage.rendering.drawing import ROUND, icon_path, line_path, paint
+from k8sedu.stage.rendering.drawing import ROUND, icon_path, line_path, paint, write_runs
 from k8sedu.stage.rendering.marks import Mark, Style, outline_of
 from k8sedu.stage.rendering.svg import FONT
 from k8sedu.stage.scenes.outlines import arc_path, format_svg_number
@@ -222,10 +222,7 @@ def _write_static_parts(mark: Mark) -> tuple[str, str, str]:
 def _write_text_parts(style: Style) -> tuple[str, str, str]:
     font = f' font-size="{format_svg_number(style.size)}" fill="{style.fill}"'
     font += "" if style.anchor == "start" else f' text-anchor="{style.anchor}"'
-    content = "".join(
-        escape(text) if weight == 400 else f'<tspan font-weight="{weight}">{escape(text)}</tspan>'
-        for text, weight in style.runs
-    )
+    content = write_runs(style.runs)
     title = f"<title>{escape(style.tooltip)}</title>" if style.tooltip else ""
     if style.stroke == "none":
         return ("g", font, f"{title}<text>{content}</text>") if title else ("text", font, content)

@@ -76,7 +76,12 @@ export function indexAt(times, time) {
   return Math.max(0, low - 1);
 }
 
-// "**strong** plain" as pairs [text, is it strong].
-export function strongParts(text) {
-  return text.split("**").map((part, i) => [part, i % 2 === 1]).filter(([part]) => part);
+// A caption as pairs [text, the tags around it]. The markers are those of emphasis.py.
+export function splitSpans(caption) {
+  const tags = new Map([["**", "b"], ["\u2062", "i"], ["\u2063", "code"]]), open = new Set();
+  return caption.split(/(\*\*|[\u2062\u2063])/).flatMap((piece) => {
+    const tag = tags.get(piece);
+    if (tag && !open.delete(tag)) open.add(tag);
+    return tag || !piece ? [] : [[piece.replaceAll("\u2060", ""), [...open]]];
+  });
 }

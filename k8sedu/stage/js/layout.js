@@ -131,7 +131,7 @@ export class Layout {
     const style = getComputedStyle(caption), size = parseFloat(style.fontSize);
     const room = caption.clientWidth - 2 * parseFloat(style.paddingLeft);
     const texts = new Set(film.frames.map((frame) => frame.caption));
-    const widest = Math.max(0, ...[...texts].map((text) => widthOf(this.player.say(text), { size: 100 }))) * (size / 100);
+    const widest = Math.max(0, ...[...texts].map((text) => widthOf(this.player.say(text).replace(/\u2063.*?\u2063/g, (code) => code.replace(/[ -~]/g, "0")), { size: 100 }))) * (size / 100);
     root.style.setProperty("--lines", Math.max(1, Math.ceil((widest * 1.04) / Math.max(room, 1))));
   }
 }

@@ -1,6 +1,6 @@
 // The furniture around the picture: buttons and boxes that open. Each part is told what to show and tells what was asked for.
 
-import { strongParts } from "./film.js";
+import { splitSpans } from "./film.js";
 import { paint, svg } from "./paint.js";
 
 export const h = (tag, attributes = {}, ...children) => {
@@ -40,7 +40,7 @@ export function download(html, name) {
   setTimeout(() => URL.revokeObjectURL(link.href), 10000);
 }
 
-export const sentence = (text) => strongParts(text).map(([part, isStrong]) => (isStrong ? h("b", {}, part) : part));
+export const sentence = (text) => splitSpans(text).map(([part, tags]) => tags.reduce((inner, tag) => h(tag, {}, inner), part));
 
 // A list of things to do, at a place. Arrows walk through it, Escape closes it.
 export function menuOf(rows, choose) {

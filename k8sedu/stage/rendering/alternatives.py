@@ -8,6 +8,7 @@ from html import escape, unescape
 
 from k8sedu.language import Words, language_tag
 from k8sedu.stage.scenes.descriptions import FULL_STOP, join_rows
+from k8sedu.stage.scenes.emphasis import strip_emphasis
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.scene import Scene
 
@@ -22,7 +23,7 @@ def describe_scene(
 ) -> str:
     """Return all that a still says. The scene's own title takes precedence."""
     headline = text_at(scene.title or title, time_us, language)
-    caption = text_at(scene.caption, time_us, language).replace("**", "")
+    caption = strip_emphasis(text_at(scene.caption, time_us, language))
     return join_sentences([headline, caption, join_rows(scene.description).in_(language)])
 
 

@@ -6,7 +6,7 @@ decimals, so that the same scene gives the same bytes on every machine.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from html import escape
 
 from k8sedu.stage.rendering.marks import (
@@ -14,6 +14,7 @@ from k8sedu.stage.rendering.marks import (
     ICON_STROKE,
     Mark,
     Pen,
+    Run,
     Style,
     mark_of,
     outline_of,
@@ -23,6 +24,7 @@ from k8sedu.stage.rendering.marks import (
 from k8sedu.stage.scenes.outlines import arrow_head, format_svg_number
 from k8sedu.stage.scenes.shapes import Group, Shape, Token
 
+CODE_FONT = "ui-monospace, Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 ROUND = 'stroke-linecap="round" stroke-linejoin="round"'
 
 
@@ -41,6 +43,22 @@ def _write_shape(shape: Shape, pen: Pen) -> str:
         return f'<g transform="{transform}"{_write_opacity(opacity)}>{shapes_to_svg(shape.shapes, pen)}</g>'
     parts = "".join(_write_token_part(part, opacity) for part in token_parts(shape, pen))
     return f'<g transform="{transform}">{parts}</g>'
+
+
+def write_runs(runs: Iterable[Run]) -> str:
+    """Return the content of a `text` element.
+
+    >>> write_runs([Run("a "), Run("new", is_italic=True)])
+    'a <tspan font-style="italic">new</tspan>'
+    """
+    return "".join(map(_write_run, runs))
+
+
+def _write_run(run: Run) -> str:
+    font = "" if run.weight == 400 else f' font-weight="{run.weight}"'
+    font += ' font-style="italic"' if run.is_italic else ""
+    font += f' font-family="{CODE_FONT}"' if run.is_code else ""
+    return f"<tspan{font}>{escape(run.text)}</tspan>" if font else escape(run.text)
 
 
 def paint(style: Style) -> str:
@@ -106,7 +124,7 @@ def _write_arc(mark: Mark) -> str:
 
 def _write_text(mark: Mark) -> str:
     style = mark.style
-    ((text, weight),) = style.runs
+    ((text, weight, *_),) = style.runs
     attributes = f'font-size="{format_svg_number(style.size)}"'
     attributes += "" if weight == 400 else f' font-weight="{weight}"'
     attributes += f' fill="{style.fill}"'

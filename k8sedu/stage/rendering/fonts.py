@@ -30,6 +30,7 @@ from k8sedu.host.installing import install_hint_for_font
 from k8sedu.language import Words
 
 LATIN = "DejaVu Sans"
+LATIN_CODE = "DejaVu Sans Mono"
 CJK_FONTS = (
     "Noto Sans CJK SC",
     "Noto Sans SC",
@@ -135,7 +136,9 @@ def _can_draw(font: FontProperties, letter: str) -> bool:
             if index := face.get_char_index(ord(letter)):
                 face.set_size(100, 72)
                 face.load_glyph(index, LoadFlags.NO_HINTING)
-                return family == LATIN or letter.isspace() or len(face.get_path()[0]) > 0
+                return (
+                    family in {LATIN, LATIN_CODE} or letter.isspace() or len(face.get_path()[0]) > 0
+                )
     return False
 
 

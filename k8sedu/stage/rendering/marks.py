@@ -15,6 +15,7 @@ from collections.abc import Container, Iterator
 from html import escape
 from typing import Literal, NamedTuple, TypeAlias
 
+from k8sedu.stage.scenes.emphasis import split_spans
 from k8sedu.stage.scenes.icons import outline
 from k8sedu.stage.scenes.motion import Number, Ramp, Text, number_at, text_at
 from k8sedu.stage.scenes.outlines import arc_path, arrow_head, format_svg_number, rectangle_path
@@ -74,10 +75,12 @@ class Pen(NamedTuple):
 
 
 class Run(NamedTuple):
-    """A part of a line of text with one font weight."""
+    """A part of a line of text with one font."""
 
     text: str
     weight: int = 400
+    is_italic: bool = False
+    is_code: bool = False
 
     @property
     def is_bold(self) -> bool:
@@ -283,6 +286,14 @@ def mark_of(shape: Shape, pen: Pen) -> Mark:
         )
     return Mark(
         id=name, kind="path", x=x, y=y, numbers=(), style=style._replace(d=shape.d), opacity=opacity
+    )
+
+
+def make_runs(caption: str) -> tuple[Run, ...]:
+    """Return the parts of a caption's line, each with its font."""
+    return tuple(
+        Run(span.text, 600 if span.is_bold else 400, span.is_italic, span.is_code)
+        for span in split_spans(caption)
     )
 
 

@@ -19,13 +19,14 @@ from k8sedu.stage.rendering.alternatives import (
     mark_chinese,
 )
 from k8sedu.stage.rendering.card import GAP, card_of, full_width
-from k8sedu.stage.rendering.drawing import shapes_to_svg
-from k8sedu.stage.rendering.marks import Mark, Pen
+from k8sedu.stage.rendering.drawing import shapes_to_svg, write_runs
+from k8sedu.stage.rendering.marks import Mark, Pen, make_runs
 from k8sedu.stage.scenes.descriptions import join_rows
+from k8sedu.stage.scenes.emphasis import balance_markers, split_spans, strip_emphasis
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.scene import Scene, SceneError
-from k8sedu.stage.scenes.text_metrics import BOLD, balance_bold_markers, strong_parts, widest, wrap
+from k8sedu.stage.scenes.text_metrics import BOLD, measure_span, widest, wrap
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.stage.scenes.zoom import zoom_of
 
@@ -71,14 +72,14 @@ def still(
     height = top + scene.height + 16
     side_note = beside_title(scene, pen) if name or scene.subtitle else ""
     parts = [_draw_header(pen, headline, side_note, width, margin)]
-    for row, line in enumerate(balance_bold_markers(caption)):
+    for row, line in enumerate(balance_markers(caption)):
         baseline = header_height + 16 + LINE_OF_CAPTION * row
         parts.append(_draw_caption_line(line, margin, baseline, 14))
     transform = f"translate({format_svg_number(margin)},{format_svg_number(top)})"
     parts.append(f'<g transform="{transform}">{_draw_stage(scene, pen)}</g>')
     if scene.card_width:
         parts.append(_draw_card(scene, pen, (margin, top), selected))
-    label = name or pen.resolve_text(scene.caption).replace("**", "")
+    label = name or strip_emphasis(pen.resolve_text(scene.caption))
     if scene.description:
         label = describe_scene(scene, time_us, title=title, language=language)
     return _write_document(parts, width, height, pen, label)
@@ -164,7 +165,7 @@ def _draw_cell(document: Document, frame: Frame, caption: list[str], pen: Pen, c
     )
     lines = "".join(
         _draw_caption_line(line, 0, cell.stage_height + 42 + 20 * row, 13)
-        for row, line in enumerate(caption)
+        for row, line in enumerate(balance_markers(caption))
     )
     heading = f'<text x="0" y="14" fill="{pen.colour("muted")}">{time_label}</text>'
     size = (
@@ -258,27 +259,24 @@ def _wrap_caption(scene: Scene, pen: Pen, width: float, size: float) -> list[str
     max_width = width - _CAPTION_PADDING
     lines = wrap(text, max_width, size) if text else []
     # Bold letters are wider than `wrap` assumes. The margin usually has room for the difference.
-    if any(_line_width(line, size) > max_width + MARGIN for line in balance_bold_markers(lines)):
+    if any(_line_width(line, size) > max_width + MARGIN for line in balance_markers(lines)):
         return wrap(text, max_width / BOLD, size)
     return lines
 
 
 def _line_width(line: str, size: float) -> float:
     return sum(
-        widest(letter, size, weight=600 if is_strong and letter.isascii() else 400)
-        for part, is_strong in strong_parts(line)
-        for letter in part
+        measure_span(span._replace(text=letter), size)
+        * (BOLD if span.is_bold and letter.isascii() else 1)
+        for span in split_spans(line)
+        for letter in span.text
     )
 
 
 def _draw_caption_line(text: str, x: float, y: float, size: float) -> str:
-    spans = (
-        f'<tspan font-weight="600">{escape(part)}</tspan>' if strong else escape(part)
-        for part, strong in strong_parts(text)
-    )
     return (
         f'<text x="{format_svg_number(x)}" y="{format_svg_number(y)}" font-size="{format_svg_number(size)}"'
-        f' xml:space="preserve">{"".join(spans)}</text>'
+        f' xml:space="preserve">{write_runs(make_runs(text))}</text>'
     )
 
 

@@ -1,4 +1,4 @@
-"""Text metrics: the width of a string, its line breaks, and its bold parts.
+"""Text metrics: the width of a string and its line breaks.
 
 The reader's fonts are unknown when a picture is created, so widths are estimated, and usually
 slightly too large. A Chinese character is as wide as its font size, a Latin letter between a third
@@ -15,9 +15,12 @@ from functools import cache, lru_cache
 from typing import overload
 
 from k8sedu.language import Words
+from k8sedu.stage.scenes.emphasis import CODE_MARKER, MARKER, Span, balance_markers, split_spans
 
 BOLD = 1.13
 """How much wider bold letters are."""
+CODE_LETTER = 0.61
+"""The width of a letter of code, as a share of the font size."""
 
 
 def widest(text: str | Words, size: float = 13, *, weight: int = 400) -> float:
@@ -82,33 +85,31 @@ def wrap(text: str, width: float, size: float = 13) -> list[str]:
     """
     lines = [""]
     for piece in _split_at_breaks(text):
-        if lines[-1] and text_width((lines[-1] + piece).rstrip().replace("**", ""), size) > width:
+        longer_line = (lines[-1] + piece).rstrip()
+        if CODE_MARKER in text:  # the code may have begun on an earlier line
+            longer_line = balance_markers([*lines[:-1], longer_line])[-1]
+        if lines[-1] and measure_caption(longer_line, size) > width:
             lines.append("")
         lines[-1] += piece.lstrip() if not lines[-1] else piece
     return [line.rstrip() for line in lines]
 
 
-def strong_parts(text: str) -> list[tuple[str, bool]]:
-    """Split a caption at `**` into parts, each with a flag for bold.
+def measure_caption(caption: str, size: float = 13) -> float:
+    """Return the width of a line with markers, as if none of its letters were bold.
 
-    >>> strong_parts("**n4 votes:** it has not voted yet.")
-    [('n4 votes:', True), (' it has not voted yet.', False)]
+    >>> measure_caption("**term** 2", 10)
+    33.3
     """
-    parts = text.split("**")
-    return [(part, index % 2 == 1) for index, part in enumerate(parts) if part]
+    if not MARKER.search(caption):
+        return text_width(caption, size)
+    return round(sum(measure_span(span, size) for span in split_spans(caption)), 3)
 
 
-def balance_bold_markers(lines: list[str]) -> list[str]:
-    """Split a bold part that continues on the next line, so that each line has its own pair of
-    `**`.
-    """
-    result = []
-    is_strong = False
-    for line in lines:
-        text = ("**" if is_strong else "") + line
-        is_strong = text.count("**") % 2 == 1
-        result.append(text + ("**" if is_strong else ""))
-    return result
+def measure_span(span: Span, size: float) -> float:
+    """Return the width of a part of a caption in regular weight. Code has letters of one width."""
+    if not span.is_code:
+        return text_width(span.text, size)
+    return size * sum(max(_letter_width(letter), CODE_LETTER) for letter in span.text)
 
 
 @cache

@@ -1,6 +1,6 @@
 """Walkthroughs: any animation, built up one sentence at a time.
 
-- `sentences`: what the author writes
+- `sentences`: what the author writes; `markdown`: its emphasis and code
 - `places`, `script`: the frame at which a sentence stands
 - `names`, `directions`: what its names mean in the picture
 - `shots`: the plan of all frames

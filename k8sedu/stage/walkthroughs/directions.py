@@ -17,6 +17,7 @@ from typing import Literal, NamedTuple
 from k8sedu import limits
 from k8sedu.language import Words
 from k8sedu.loading.suggestions import did_you_mean
+from k8sedu.stage.scenes.emphasis import strip_emphasis
 from k8sedu.stage.scenes.footprints import holds
 from k8sedu.stage.scenes.parts import ALL, CAPTION, TITLE, Parts, split_names
 from k8sedu.stage.walkthroughs.names import Name, Picture, reads_as
@@ -185,7 +186,7 @@ class Reader:
             if text not in ("", words):
                 words = write_words(text, self._place.values, limits.NOTE_LENGTH, "a note's length")
             # A note is bold as a whole.
-            words = Words(words.en.replace("**", ""), words.zh.replace("**", ""))
+            words = Words(*map(strip_emphasis, words))
             yield self._resolve_targets(Note(key, words, (), is_kept=sentence.keep))
 
     def _resolve_targets(self, note: Note) -> Note:

@@ -12,6 +12,7 @@ from functools import cache, partial
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, find_redraw
 from k8sedu.stage.animation.partial import arrange_film
+from k8sedu.stage.scenes.emphasis import strip_emphasis
 from k8sedu.stage.scenes.forms import FULL_SLIDE, PAGE, PHONE, Form, Staging
 from k8sedu.stage.scenes.parts import CAPTION, TITLE, Parts, split_names
 from k8sedu.stage.scenes.scene import Scene
@@ -108,8 +109,9 @@ def _report_empty_parts(shot: Shot, scene: Scene, parts: Parts) -> None:
     """Warn if a sentence adds nothing to the picture. Its author has probably missed the moment."""
     added_parts = shot.visible.intersection(shot.added) - {TITLE, CAPTION, parts.fleeting}
     if added_parts and added_parts.isdisjoint(parts.find_drawn(scene.shapes)):
+        sentence = short(strip_emphasis(shot.caption.en))
         warnings.warn(
-            f"the sentence {short(shot.caption.en)} shows {', '.join(sorted(added_parts))}, but the"
+            f"the sentence {sentence} shows {', '.join(sorted(added_parts))}, but the"
             f" picture has none at {format_exact_time(shot.place.time_us)}; choose another moment with at=",
             stacklevel=1,
         )

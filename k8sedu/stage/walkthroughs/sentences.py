@@ -10,11 +10,10 @@ from k8sedu import limits
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.loading.suggestions import suggests_keywords
+from k8sedu.stage.scenes.emphasis import join_spans
+from k8sedu.stage.walkthroughs.markdown import PLACEHOLDER, read_markdown
 from k8sedu.trace import Step
 from k8sedu.trace.frozen import short
-
-PLACEHOLDER = re.compile(r"\{(\{[A-Za-z_]\w*\})\}|\{([A-Za-z_]\w*)\}")
-"""Matches `{name}`, or `{{name}}` for a literal `{name}`. All other braces are text."""
 
 
 class WalkthroughError(K8sEduError, ValueError):
@@ -29,8 +28,8 @@ class Say:
     'votes'
 
     Args:
-        text: the sentence, or `Words(english, chinese)`. `**` marks bold text. `{time}`, `{actor}`
-            and the keys of a step's `detail` stand for their values.
+        text: the sentence, or `Words(english, chinese)`. It can have Markdown's emphasis and
+            code. `{time}`, `{actor}` and the keys of a step's `detail` stand for their values.
         at: milliseconds, a time such as "1.5s", "end", a line of the script, a step of the run, or
             the next step of a kind, such as "become_leader". By default, no time passes.
         show: the parts or labels to add, or "all"; `Trace.parts` lists the parts.
@@ -93,7 +92,14 @@ def write_words(
         raise WalkthroughError(f"got {short(text)}, expected a text or Words(english, chinese)")
     limit.check(what, max(map(len, texts)))
     english, chinese = texts
-    return Words(fill_in(english, values), fill_in(chinese, values, "zh"))
+    return Words(_write_caption(english, values, "en"), _write_caption(chinese, values, "zh"))
+
+
+def _write_caption(text: str, values: Mapping[str, object], language: str) -> str:
+    """Markdown is read before the values are filled in, so they stay text."""
+    return join_spans(
+        span._replace(text=fill_in(span.text, values, language)) for span in read_markdown(text)
+    )
 
 
 def fill_in(text: str, values: Mapping[str, object], language: str = "en") -> str:
@@ -113,8 +119,7 @@ def fill_in(text: str, values: Mapping[str, object], language: str = "en") -> st
             raise WalkthroughError(
                 f"there is no value {match[0]} here, expected one of {placeholders}"
             )
-        # With a word joiner between them, the stars of a value do not turn the rest bold.
-        return literal or re.sub(r"\*(?=\*)", "*\u2060", write_value(values[name], language))
+        return literal or write_value(values[name], language)
 
     return PLACEHOLDER.sub(look_up, text)
 
