@@ -84,6 +84,7 @@ class ClusterFrame(TypedDict):
 
     nodes: Mapping[str, MemberFrame]
     messages: Mapping[str, MessageFrame]
+    passed: tuple[MessageFrame, ...]
     blocked: tuple[tuple[str, str], ...]
     clients: Mapping[str, EtcdClientFrame]
 

@@ -100,6 +100,7 @@ CLUSTER = Verbs(
         "txn": _TXN,
         "watches": View(chart=f"{_VIEWS}.term_revision.timelines:watch_chart"),
         **SHARED,
+        "messages": SHARED["messages"]._replace(animation=f"{_VIEWS}.messages:message_film"),
     },
     fork="k8sedu.etcd.sim:RERUNS.fork_script",
     repeat="k8sedu.etcd.sim:RERUNS.fork_script",

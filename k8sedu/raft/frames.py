@@ -85,6 +85,7 @@ class GroupFrame(TypedDict):
 
     nodes: Mapping[str, NodeFrame]
     messages: Annotated[dict[str, MessageFrame], "by ID, in the order of sending"]
+    passed: Annotated[tuple[MessageFrame, ...], "those sent and ended since the step before"]
     blocked: Annotated[tuple[tuple[str, str], ...], "the (sender, receiver) of each cut link"]
     clients: Mapping[str, ClientFrame]
 

@@ -15,7 +15,9 @@ ELECTION = View(
 )
 SHARED = {
     "votes": View(graph="k8sedu.raft.views.graphs:vote_graph"),
-    "messages": View(chart=f"{_CHARTS}:message_chart"),
+    "messages": View(
+        animation="k8sedu.raft.views.messages.film:message_film", chart=f"{_CHARTS}:message_chart"
+    ),
     "commits": View(chart=f"{_CHARTS}:commit_chart"),
 }
 """The views that an etcd cluster has, too."""

@@ -42,6 +42,7 @@ ORDERS = {
     "k8sedu.stage": (
         "scenes",
         "layout",
+        "sequence",
         "animation",
         "walkthroughs",
         "rendering",

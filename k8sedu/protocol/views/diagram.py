@@ -1,4 +1,4 @@
-"""Draw the sequence diagram: a lifeline for each node, and one row for each step.
+"""Lay out a protocol's sequence diagram, one row for each step, for `k8sedu.stage.sequence`.
 
 An arrow leads from the row in which a message was sent to the row in which it arrives. Each row has
 one step, whose label is in a column beside the lifelines, so it never meets an arrow or another
@@ -22,9 +22,10 @@ from k8sedu.protocol.views.captions import headline, list_banner_texts, message_
 from k8sedu.protocol.views.layout import Layout
 from k8sedu.protocol.views.story import MESSAGES, Row, clock_us, find_flight_ends
 from k8sedu.protocol.views.variables import answer_in, culprit, new_state
-from k8sedu.stage.layout.text_styles import muted_right
-from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Line, Rect, Shape
+from k8sedu.stage.scenes.shapes import Circle, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, widest
+from k8sedu.stage.sequence.drawing import draw_marks
+from k8sedu.stage.sequence.marks import Arrow, Banner, Mark, Paper, Phase, Sign, Time
 from k8sedu.trace import Frozen, Trace
 
 MIN_ROW_HEIGHT = 22.0
@@ -103,25 +104,26 @@ class Diagram:
         """Yield the diagram as it is at a row."""
         # Scroll just far enough to show all lines of the current row.
         first = bisect_left(self._first_lines, self._first_lines[now + 1] - self.count)
-        yield from self._draw_lifelines(first, now)
+        items: list[Mark | Shape] = [*self._list_lifelines(first, now)]
         # Red for the row that broke a rule overrides the protocol's mark, which overrides orange.
         accents = {now: "orange", culprit(self.rows, now): "bad"}
         for number in range(first, now + 1):
             accent = MARK_COLORS.get(self.rows[number].mark, "")
             if not accent or accents.get(number) == "bad":
                 accent = accents.get(number, "")
-            yield from self._draw_row(number, first, accent)
-            yield from self._draw_flights(
-                number, self._row_y(number, first), self._step_indexes[now]
-            )
+            items += self._list_row(number, first, accent)
+            items += self._list_flights(number, self._row_y(number, first), self._step_indexes[now])
+        layout = self.layout
+        paper = Paper(layout.lanes, layout.left, layout.form.width - 2, self.top, self.bottom)
+        # Marks count their y from the top of the paper. The labels' column is drawn here.
+        yield from draw_marks([item for item in items if not isinstance(item, Shape)], paper)
+        yield from (item for item in items if isinstance(item, Shape))
 
     def _row_y(self, number: int, first: int) -> float:
-        """Return the y of a row, when the diagram has scrolled to the row `first`."""
-        return self.top + max(
-            (self._first_lines[number] - self._first_lines[first] + 0.6) * self.pitch, 0
-        )
+        """Return a row's distance from the top, when the diagram has scrolled to row `first`."""
+        return max((self._first_lines[number] - self._first_lines[first] + 0.6) * self.pitch, 0)
 
-    def _draw_lifelines(self, first: int, now: int) -> Iterator[Shape]:
+    def _list_lifelines(self, first: int, now: int) -> Iterator[Phase | Shape]:
         for name, x in self.layout.lanes.items():
             if text := self.layout.titles.get(name):
                 yield Label(f"lane/{name}/name", x, self.top - 10, text, weight=600, label=name)
@@ -129,92 +131,62 @@ class Diagram:
                 (self.rows[number].step.expect_frame().nodes[name].status == "up", number)
                 for number in range(first, now + 1)
             ]
-            # A new segment starts in each row in which the node goes down or comes up.
-            starts = [
-                next(segment) for _, segment in groupby(statuses, key=lambda status: status[0])
-            ]
-            edges = [
-                self.top,
-                *(self._row_y(number, first) for _, number in starts[1:]),
-                self.bottom,
-            ]
-            for index, (is_up, _) in enumerate(starts):
-                ends = x, edges[index], x, edges[index + 1]
-                role = "line" if is_up else "bad"
-                yield Line(f"lane/{name}/{index}", *ends, stroke=role, dashed=not is_up, layer=-2)
+            # A new phase starts in each row in which the node goes down or comes up.
+            for is_up, phase in groupby(statuses, key=lambda status: status[0]):
+                _, number = next(phase)
+                y = self._row_y(number, first) if number > first else 0
+                yield Phase(name, "up" if is_up else "down", y)
 
-    def _draw_row(self, number: int, first: int, accent: str) -> Iterator[Shape]:
+    def _list_row(self, number: int, first: int, accent: str) -> Iterator[Mark | Shape]:
         """Yield a row. The current step has an accent, and so does the one that broke a rule."""
         row = self.rows[number]
         row_id = f"row/{number}"
         y = self._row_y(number, first)
         time_us = clock_us(self.trace, row.step)
         if self.layout.left and time_us is not None and not row.skipped:
-            yield muted_right(f"{row_id}/time", self.layout.left - 4, y, _format_time(time_us))
-        if row.skipped or not row.step.actor or row.step.kind == "violation":
-            yield from self._draw_banner(row_id, row, y)
+            yield Time(f"{row_id}/time", _format_time(time_us), y)
+        if row.step.kind == "start":
+            for name, x in self.layout.lanes.items():
+                yield Circle(f"{row_id}/{name}", x, self.top + y, 3, fill="muted")
+        elif row.skipped or not row.step.actor or row.step.kind == "violation":
+            width = self.layout.form.width - self.layout.left - 16
+            is_bad = row.step.kind in ("violation", "partition") and not row.skipped
+            yield Banner(row_id, _first_that_fits(list_banner_texts(row), width / BOLD), is_bad, y)
         elif row.step.kind in MESSAGES:
-            yield from self._draw_message(row_id, row, self._find_sent_y(row, first), y, accent)
+            yield from self._list_message(row_id, row, self._find_sent_y(row, first), y, accent)
         else:
-            yield from self._draw_local_event(row_id, row, y, accent)
+            yield from self._list_local_event(row_id, row, y, accent)
 
     def _find_sent_y(self, row: Row, first: int) -> float:
         """Return the y at which a message was sent: between two rows if its step has none."""
         index = row.step.detail.sent_in
         number = bisect_left(self._step_indexes, index)
         offset = 0 if self._step_indexes[number] == index else self.pitch / 2
-        return max(self._row_y(number, first) - offset, self.top)
+        return max(self._row_y(number, first) - offset, 0)
 
-    def _draw_banner(self, row_id: str, row: Row, y: float) -> Iterator[Shape]:
-        """Yield a step that concerns all nodes."""
-        if row.step.kind == "start":
-            for name, x in self.layout.lanes.items():
-                yield Circle(f"{row_id}/{name}", x, y, 3, fill="muted")
-            return
-        left = self.layout.left + 2
-        width = self.layout.form.width - left - 2
-        is_bad = row.step.kind in ("violation", "partition") and not row.skipped
-        fill = "tint:bad" if is_bad else "wash:blue"
-        yield Rect(f"{row_id}/band", left, y - 9, width, 18, r=4, fill=fill, layer=1)
-        text = _first_that_fits(list_banner_texts(row), (width - 12) / BOLD)
-        yield Label(f"{row_id}/text", left + width / 2, y, text, weight=600, layer=2)
-
-    def _draw_message(
+    def _list_message(
         self, row_id: str, row: Row, sent_y: float, y: float, accent: str
-    ) -> Iterator[Shape]:
+    ) -> Iterator[Mark | Shape]:
         detail = row.step.detail
-        start_x = self.layout.lanes[detail.sender]
-        x = self.layout.lanes[row.step.actor]
-        is_lost = row.step.kind != "deliver"
-        role = accent or "blue"
-        if start_x == x:
-            # A message to the node itself would hide on its lifeline.
-            start_x = min(start_x + 24, self.layout.column - 4)
-        direction = 1 if x > start_x else -1
-        if is_lost:
-            x -= direction * 14
-            role = "bad"
-            yield Icon(f"{row_id}/lost", x, y, "cross", size=13, fill=role)
-        tooltip = f"{detail.sender} → {row.step.actor}: {message_text(detail, is_named=True)}"
-        ends = start_x, sent_y, x, y
-        yield Line(
-            f"{row_id}/arrow",
-            *ends,
-            stroke=role,
-            width=2.5 if accent else 1.3,
-            arrow=not is_lost,
-            dashed=is_lost,
-            layer=-1,
-            label=tooltip,
+        yield Arrow(
+            row_id,
+            detail.sender,
+            row.step.actor,
+            accent or "blue",
+            f"{detail.sender} → {row.step.actor}: {message_text(detail, is_named=True)}",
+            fate="arrived" if row.step.kind == "deliver" else "lost",
+            tail_y=sent_y,
+            y=y,
+            is_current=bool(accent),
         )
-        yield from self._draw_label(row_id, row, message_text(detail), (x, y), accent)
+        yield from self._draw_label(row_id, row, message_text(detail), y, accent)
 
-    def _draw_local_event(self, row_id: str, row: Row, y: float, accent: str) -> Iterator[Shape]:
+    def _list_local_event(
+        self, row_id: str, row: Row, y: float, accent: str
+    ) -> Iterator[Mark | Shape]:
         icon, templates = SIGNS[row.step.kind]
-        x = self.layout.lanes[row.step.actor]
         role = accent or "muted"
-        yield Circle(f"{row_id}/disc", x, y, 8, fill="paper")
-        yield Icon(f"{row_id}/icon", x, y, icon, fill="bad" if icon == "bolt" else role)
+        yield Sign(row_id, row.step.actor, icon, "bad" if icon == "bolt" else role, y=y)
         times = f" ×{row.times}" if row.times > 1 else ""
         text = Words(
             *(
@@ -222,13 +194,14 @@ class Diagram:
                 for template in templates
             )
         )
-        yield from self._draw_label(row_id, row, text, (x, y), accent)
+        yield from self._draw_label(row_id, row, text, y, accent)
 
     def _draw_label(
-        self, row_id: str, row: Row, text: str | Words, position: tuple[float, float], accent: str
+        self, row_id: str, row: Row, text: str | Words, row_y: float, accent: str
     ) -> Iterator[Shape]:
         """Yield a row's label and the node's new state in the column beside the lifelines."""
-        x, y = position
+        x = self.layout.lanes[row.step.actor]
+        y = self.top + row_y
         left = self.layout.column
         right = self.layout.form.width - 2
         width = right - left
@@ -251,39 +224,28 @@ class Diagram:
             f"{row_id}/text", left, y, _fit_label(row, text, width), anchor="start", fill=fill
         )
 
-    def _draw_flights(self, number: int, y: float, index: int) -> Iterator[Shape]:
+    def _list_flights(self, number: int, y: float, index: int) -> Iterator[Mark | Shape]:
         """Yield the messages of a row that have not arrived by the step with this index."""
         row = self.rows[number]
         lanes = self.layout.lanes
         line_of_message: dict[int, int] = {}
         for line, group in enumerate(self._undelivered[number], 1):
             line_of_message |= {message.message: line for message in group}
-            yield self._label_flight(group, y + line * self.pitch, index)
+            yield self._label_flight(group, self.top + y + line * self.pitch, index)
         for message in _list_sent_messages(row):
             has_ended = message.message in self._ends and self._ends[message.message] <= index
             if has_ended or not {message.sender, message.to} <= lanes.keys():
                 continue
-            arrow_id = f"sent/{message.message}"
-            start_x = lanes[message.sender]
-            # The arrow stops short of the receiver: on its own line, or else just below its row.
-            x = lanes[message.to] + (12 if lanes[message.to] <= start_x else -12)
-            end_x = min(x, self.layout.column - 8)
-            end_y = y + line_of_message.get(message.message, 0.6) * self.pitch
-            is_lost = self._is_lost(message, index)
-            if is_lost:
-                yield Icon(f"{arrow_id}/lost", end_x, end_y, "cross", size=13, fill="bad")
-            tooltip = f"{message.sender} → {message.to}: {message_text(message, is_named=True)}"
-            ends = start_x, y, end_x, end_y
-            stroke = "bad" if is_lost else "muted"
-            yield Line(
-                arrow_id,
-                *ends,
-                stroke=stroke,
-                width=1,
-                arrow=not is_lost,
-                dashed=True,
-                layer=-1,
-                label=tooltip,
+            yield Arrow(
+                f"sent/{message.message}",
+                message.sender,
+                message.to,
+                "muted",
+                f"{message.sender} → {message.to}: {message_text(message, is_named=True)}",
+                fate="lost" if self._is_lost(message, index) else "in flight",
+                tail_y=y,
+                # It ends on its own line, or else just below its row.
+                y=y + line_of_message.get(message.message, 0.6) * self.pitch,
             )
 
     def _is_lost(self, message: Frozen, index: int) -> bool:

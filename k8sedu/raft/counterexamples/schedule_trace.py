@@ -186,6 +186,7 @@ class _ScheduleRecorder:
             frame = Frozen(
                 nodes=nodes,
                 messages=Frozen(in_flight),
+                passed=(),
                 blocked=scene.blocked,
                 clients=scene.clients,
             )

@@ -106,6 +106,8 @@ class World(Agenda):
         self._touched = dict(servers)  # servers whose frame is out of date
         self._node_frames: dict[str, Frozen] = {}
         self._message_frames: dict[str, Frozen] = {}
+        self._sent_before_step = 0
+        self._passed: tuple[Frozen, ...] = ()  # messages that came and went since the last step
         self._client_frames: Frozen | None = None
         self._frame: Frozen | None = None
 
@@ -173,7 +175,9 @@ class World(Agenda):
         """Remove a message in flight."""
         del self.flights[number]
         if self.has_frames:
-            del self._message_frames[str(number)]
+            message = self._message_frames.pop(str(number))
+            if number > self._sent_before_step:
+                self._passed += (message,)
             self._frame = None
 
     def delay(self, number: int, by_us: int) -> None:
@@ -317,7 +321,7 @@ class World(Agenda):
         self, server: Server, ready: Ready, cause: str, detail: dict[str, Any]
     ) -> None:
         """Record the cause of a call, if any, and its events, all with the same frame."""
-        frame = self.frame() if self.has_frames else None
+        frame = self._take_step_frame() if self.has_frames and (cause or ready.events) else None
         if cause:
             self.recorder.record(self.now_us, cause, server.name, detail, frame)
         for event in ready.events:
@@ -504,8 +508,15 @@ class World(Agenda):
 
     def record(self, kind: str, actor: str, **detail: Any) -> None:
         """Add a step to the trace, with the current frame."""
-        frame = self.frame() if self.has_frames else None
+        frame = self._take_step_frame() if self.has_frames else None
         self.recorder.record(self.now_us, kind, actor, detail, frame)
+
+    def _take_step_frame(self) -> Frozen:
+        """Return the frame for a step. With it, the trace has every message sent so far."""
+        frame = self.frame()
+        self._sent_before_step = self.sent
+        self._passed = ()
+        return frame
 
     def touch(self, server: Server) -> None:
         """Mark a server as changed, so that the next frame shows its new state."""
@@ -538,6 +549,7 @@ class World(Agenda):
             {
                 "nodes": Frozen(self._node_frames),
                 "messages": Frozen(self._message_frames),
+                "passed": self._passed,
                 "blocked": self.wire.blocked,
                 "clients": self._client_frames,
             }

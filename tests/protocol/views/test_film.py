@@ -267,7 +267,7 @@ def test_captions_and_details_have_the_fields_and_entries():
         ticks
         == "**n1’s tick timer fires 3 times**, so it sets ticks to 3 and sends append_reply to n2 and n3."
     )
-    assert "term=5" in shown(film.frames[1])["sent/2"].label
+    assert "term=5" in shown(film.frames[1])["sent/2/arrow"].label
     assert "** (term=4, match=1234567890, success=False) and appends" in received
     details = dict(shown(film.frames[-1])["node/n2"].details)
     assert details["log[0]"] == details["log[1]"] == "(4, tea)"

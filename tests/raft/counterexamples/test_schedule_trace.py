@@ -32,7 +32,7 @@ def trace():
 def test_frames_have_the_fields_of_every_raft_trace(trace):
     """Replayed schedules and simulations have the same kind of frames, so one player shows both."""
     for step in trace:
-        assert set(step.frame) == {"nodes", "messages", "blocked", "clients"}
+        assert set(step.frame) == {"nodes", "messages", "passed", "blocked", "clients"}
         assert all(tuple(node) == tuple(NODE_FIELDS) for node in step.frame.nodes.values())
     assert set(trace[-1].frame.clients.c1) == {"status", "request", "session", "serial", "leader"}
 

@@ -13,7 +13,7 @@ from k8sedu.etcd.views.answers import find_error
 from k8sedu.etcd.views.key_labels import printable, spell_out
 from k8sedu.etcd.views.requests import wording
 from k8sedu.etcd.views.requests.captions import count_outcomes, explain_comparison, spell_event
-from k8sedu.etcd.views.requests.history import Exchange, History, Lease, Period, Value
+from k8sedu.etcd.views.requests.history import SLOW_US, Exchange, History, Lease, Period, Value
 from k8sedu.etcd.views.requests.layout import Lane, Row, Sheet
 from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
@@ -80,7 +80,22 @@ def _describe_lane(
         )
         for exchange in exchanges:
             commit_count = sum(commit.step.time_us <= time_us for commit in exchange.commits)
-            yield _describe_exchange(exchange, commit_count, is_over=exchange.end_us <= time_us)
+            row = _describe_exchange(exchange, commit_count, is_over=exchange.end_us <= time_us)
+            yield row._replace(facts=(*row.facts, *_describe_mishaps(exchange, time_us)))
+
+
+def _describe_mishaps(exchange: Exchange, time_us: int) -> Iterator[Fact]:
+    """Yield the retries, and the messages that have been lost or have arrived late by a time."""
+    for retry in exchange.requests[1:]:
+        if retry.sent_us <= time_us:
+            yield Fact(_add_time(Words("sent again", "再次发送"), retry.sent_us))
+    for flight in (*exchange.requests, *exchange.replies):
+        is_late = flight.end_us - flight.sent_us > SLOW_US
+        if flight.end_us <= time_us and (flight.is_lost or is_late):
+            noun = Words("a reply", "回复") if flight.is_reply else Words("the request", "请求")
+            fate = Words("is lost", "丢失") if flight.is_lost else Words("arrives", "到达")
+            text = _add_time(say("{m} {f}", "{m}{f}", m=noun, f=fate), flight.end_us)
+            yield Fact(text, "replies" if flight.is_reply else "")
 
 
 @lru_cache(maxsize=256)

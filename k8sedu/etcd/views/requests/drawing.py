@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from k8sedu.etcd.views.requests import lanes, store_rows
+from k8sedu.etcd.views.requests.arrows import draw_arrows
 from k8sedu.etcd.views.requests.beats import Beat
 from k8sedu.etcd.views.requests.description import describe_sheet, describe_span
 from k8sedu.etcd.views.requests.history import Exchange, Lease, Value
@@ -47,14 +48,16 @@ class Drawing:
             if lane.is_dense:
                 continue
             arrows = [
-                arrow
-                for exchange in lane.exchanges
-                for arrow in lanes.draw_arrows(sheet, lane, exchange)
+                arrow for exchange in lane.exchanges for arrow in draw_arrows(sheet, lane, exchange)
             ]
             # Search the whole run: a write from an earlier window may commit in this one.
             for exchange in sheet.history.exchanges:
-                if exchange.client == lane.id and exchange.needs_pointer:
+                if exchange.client != lane.id:
+                    continue
+                if exchange.needs_pointer:
                     arrows += store_rows.draw_pointers(sheet, lane, exchange)
+                if exchange.end_us < sheet.period[0] and exchange.has_late_message:
+                    arrows += draw_arrows(sheet, lane, exchange)
             yield Group(f"client/{lane.id}/arrows", 0, 0, tuple(arrows), layer=NOTES)
         yield from sheet.strip.shapes
 
@@ -90,7 +93,7 @@ class Drawing:
         sheet = self.sheet
         for lane in sheet.lanes:
             if current and current.client in lane.clients:
-                yield from lanes.draw_arrows(sheet, lane, current, is_current=True)
+                yield from draw_arrows(sheet, lane, current, is_current=True)
                 if lane.is_dense:
                     yield from store_rows.draw_pointers(sheet, lane, current)
                     current_only = lane._replace(exchanges=[current])

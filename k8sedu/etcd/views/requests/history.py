@@ -6,7 +6,7 @@ requests; locks and tokens are what an author makes of them.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias, cast
 
@@ -21,9 +21,11 @@ from k8sedu.etcd.store.ranges import bounds
 from k8sedu.etcd.txn_trace import Comparison, trace_comparison
 from k8sedu.etcd.views.key_labels import key_of
 from k8sedu.etcd.views.leadership import Incident, Leadership
+from k8sedu.etcd.views.requests.messages import ClientMessages
 from k8sedu.etcd.views.requests.value_labels import label_cut_values, label_values
 from k8sedu.etcd.views.script_results import find_results
 from k8sedu.language import Words, as_bilingual
+from k8sedu.raft.views.messages.flights import Flight
 from k8sedu.sim.network import Link, links_between
 from k8sedu.trace import Frozen, Step, Trace
 
@@ -128,6 +130,9 @@ class Exchange(Span):
     answer: Mapping[str, Any] = field(default_factory=Frozen)
     commits: list[Commit] = field(default_factory=list)
     """A client that retries can have several."""
+    requests: Sequence[Flight] = ()
+    replies: Sequence[Flight] = ()
+    """The messages of all attempts. Watches and the script's direct requests have none here."""
     last_kind: str = ""
     """The kind of the step that ends it."""
     failed_comparison: Comparison | None = None
@@ -152,6 +157,11 @@ class Exchange(Span):
         return self.is_stale or self.outcome == "timed out"
 
     @property
+    def has_late_message(self) -> bool:
+        """Whether a message is still in flight when the client stops waiting."""
+        return any(flight.end_us > self.end_us for flight in (*self.requests, *self.replies))
+
+    @property
     def keys(self) -> list[str]:
         """The keys that it names, returns or fails on."""
         keys = [key_of(self.command)] if self.command else []
@@ -169,10 +179,11 @@ class History:
     (['c1', 'c2'], [('1', 'c1')])
     """
 
-    def __init__(self, trace: Trace) -> None:
-        """Read a run that has frames."""
+    def __init__(self, trace: Trace, flights: Sequence[Flight] | None = None) -> None:
+        """Read a run that has frames. A caller that has listed its messages can pass them."""
         trace[0].expect_frame()
         self._trace = trace
+        self._messages = ClientMessages(trace, flights)
         self.leaders = Leadership.of(trace)
         self.remarks = _read_other_lines(trace)
         """The script's lines that are neither requests nor faults, each with its result."""
@@ -227,7 +238,7 @@ class History:
         self.exchanges = [
             exchange
             for exchange in self.exchanges
-            if exchange.end_us >= time_us or exchange.needs_pointer
+            if exchange.end_us >= time_us or exchange.needs_pointer or exchange.has_late_message
         ]
 
     def list_lost_leases(self, client: str, period: Period) -> list[Step]:
@@ -297,15 +308,14 @@ class History:
             # Only clients number their requests, so this one comes straight from the script.
             self._record_direct_request(step)
             return
-        if detail["attempt"] == 1:
-            self._waiting[step.actor] = self._add_exchange(
-                step, client=step.actor, member=detail["to"], command=detail["command"]
-            )
-        # A member may get a request long after its client has sent the same command again, so only
-        # the number of the message says which one it is.
-        for message in cluster_frame_of(step)["messages"].values():
-            if message["sender"] == step.actor:
-                self._by_message.setdefault(message["id"], self._waiting[step.actor])
+        if detail["attempt"] > 1:
+            return
+        exchange = self._add_exchange(
+            step, client=step.actor, member=detail["to"], command=detail["command"]
+        )
+        exchange.requests, exchange.replies = self._messages.find(step)
+        self._waiting[step.actor] = exchange
+        self._by_message |= {request.number: exchange for request in exchange.requests}
 
     def _record_direct_request(self, step: Step) -> None:
         detail = step.detail

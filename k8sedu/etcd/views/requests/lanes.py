@@ -198,46 +198,6 @@ def draw_count(sheet: Sheet, lane: Lane, time_us: int) -> Iterator[Shape]:
         )
 
 
-def draw_arrows(
-    sheet: Sheet, lane: Lane, exchange: Exchange, *, is_current: bool = False
-) -> Iterator[Shape]:
-    """Draw the arrows of a request and its reply. A timeout has no reply."""
-    axis = sheet.axis
-    name = f"{lane.id}/{exchange.number}/{'current' if is_current else 'arrow'}"
-    width = THICK if is_current else THIN
-    if exchange.command and axis.holds(exchange.start_us):
-        x = axis.x(exchange.start_us) - SPREAD
-        tail_y = lane.y - lane.inward * TICK
-        yield Line(
-            f"request/{name}",
-            x,
-            tail_y,
-            x,
-            lane.store_y,
-            stroke=sheet.choose_stroke(lane.id),
-            width=width,
-            arrow=True,
-            opacity=since(exchange.start_us),
-            layer=NOTES,
-            label=exchange.command,
-        )
-    if _has_reply(sheet, exchange) and exchange.outcome != "timed out":
-        x = axis.x(exchange.end_us) + SPREAD
-        yield Line(
-            f"reply/{name}",
-            x,
-            lane.store_y,
-            x,
-            lane.y,
-            stroke=wording.choose_outcome_style(exchange).color,
-            width=width,
-            arrow=True,
-            opacity=since(exchange.end_us),
-            layer=NOTES,
-            label=spell_reply(exchange),
-        )
-
-
 def _choose_halo(sheet: Sheet, lane: Lane) -> str | None:
     """Return a background for a lane's labels if an outer lane's arrows pass behind them."""
     is_crossed = any(
@@ -354,6 +314,8 @@ def _list_arrow_xs(sheet: Sheet, lane: Lane) -> list[float]:
     arrows_x = [
         axis.x(exchange.start_us) - SPREAD for exchange in lane.exchanges if exchange.command
     ]
+    retries = (flight for exchange in lane.exchanges for flight in exchange.requests[1:])
+    arrows_x += [axis.x(retry.sent_us) - SPREAD for retry in retries]
     arrows_x += [axis.x(reply.end_us) + SPREAD for reply in replies if reply.outcome != "timed out"]
     late_commits = (commit for reply in replies if reply.needs_pointer for commit in reply.commits)
     arrows_x += [axis.x(commit.step.time_us) for commit in late_commits]

@@ -29,10 +29,11 @@ from k8sedu.raft.views.election.history import TimelineEvent, format_time
 from k8sedu.raft.views.election.lane_notes import fault_words
 from k8sedu.raft.views.election.races import CANDIDACY_KINDS
 from k8sedu.raft.views.election.script_lines import events_with_lines
+from k8sedu.raft.views.messages.flights import Flight, list_flights
 from k8sedu.raft.views.plots import description, sentences
 from k8sedu.raft.views.plots.canvas import Canvas
 from k8sedu.raft.views.plots.kinds import style_of_message
-from k8sedu.raft.views.plots.spans import Flight, Span, State, flights, names, spans, state
+from k8sedu.raft.views.plots.spans import Span, State, names, spans, state
 from k8sedu.raft.views.words import list_long_names, term_role
 from k8sedu.sim.network_faults import name_sides
 from k8sedu.stage.animation.story import Point, choose_steps
@@ -303,7 +304,7 @@ def _draw_messages(canvas: Canvas, trace: Trace, group: Sequence[str]) -> Axes:
     canvas.lanes(group)
     for name, lane in lanes.items():
         _draw_lifeline(canvas, trace, name, lane)
-    messages = flights(trace, start_us=canvas.start_us, end_us=canvas.end_us)
+    messages = list_flights(trace, start_us=canvas.start_us, end_us=canvas.end_us)
     messages = [
         flight for flight in messages if flight.sender in lanes and flight.receiver in lanes
     ]

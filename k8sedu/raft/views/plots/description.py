@@ -9,7 +9,8 @@ from itertools import groupby
 from k8sedu.language import Words, say
 from k8sedu.raft.views.election.description import name_message
 from k8sedu.raft.views.election.history import ROLE_WORDS, TimelineEvent, date_events, format_time
-from k8sedu.raft.views.plots.spans import Flight, Span, State
+from k8sedu.raft.views.messages.flights import Flight
+from k8sedu.raft.views.plots.spans import Span, State
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 
 MAX_LISTED_CHANGES = 16

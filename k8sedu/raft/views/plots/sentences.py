@@ -14,8 +14,9 @@ from k8sedu.language import Words, inflect, plural, say
 from k8sedu.raft.frames import frame_of
 from k8sedu.raft.papers.curves import Curve
 from k8sedu.raft.views.election.endings import find_obstacle
+from k8sedu.raft.views.messages.flights import Flight
 from k8sedu.raft.views.moment import Past
-from k8sedu.raft.views.plots.spans import Flight, Reign, names, reigns, require_framed_steps
+from k8sedu.raft.views.plots.spans import Reign, names, reigns, require_framed_steps
 from k8sedu.stage.rendering.svg import milliseconds
 from k8sedu.trace import Trace
 

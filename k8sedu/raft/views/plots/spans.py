@@ -1,10 +1,7 @@
-"""The data for charts: the states of servers over time, and the flights of messages.
+"""The data for charts: the states of servers over time.
 
 A trace is a sequence of moments, but a chart shows spans of time. These functions convert one to
 the other. They contain no drawing, so the data of a chart can be tested without an image.
-
-A frame contains only the messages in flight. A message that arrives in the same microsecond in
-which it was sent is not in any frame, so it is not drawn.
 
 Left out: runs without frames, which contain nothing to draw.
 """
@@ -14,15 +11,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple, TypeVar
 
-from k8sedu.raft.frames import MessageFrame, NodeFrame, frame_of
+from k8sedu.raft.frames import NodeFrame, frame_of
 from k8sedu.trace import NoFramesError, Step, Trace
 
 Value = TypeVar("Value")
-
-LOSSES = ("message_lost", "message_dropped")
-
-LOSSES_ON_ARRIVAL = ("partition", "receiver is down")
-"""The causes for which a message is lost on arrival, and not in the network."""
 
 
 class Span(NamedTuple):
@@ -38,24 +30,6 @@ class State(NamedTuple):
     status: str
     role: str
     term: int
-
-
-class Flight(NamedTuple):
-    """The flight of one message, or the part of the flight that is in the run."""
-
-    number: int
-    kind: str
-    sender: str
-    receiver: str
-    term: int
-    sent_us: int
-    end_us: int
-    is_lost: bool
-    is_lost_on_its_way: bool
-    """Whether the network lost the message; False if its receiver was down or behind a partition.
-    """
-    is_reply: bool
-    is_refusal: bool
 
 
 def require_framed_steps(trace: Trace) -> tuple[Step, ...]:
@@ -99,46 +73,6 @@ def spans(
 def state(node: NodeFrame) -> State:
     """Return the state of a server."""
     return State(node["status"], node["role"], node["term"])
-
-
-def flights(trace: Trace, *, start_us: int = 0, end_us: int | None = None) -> list[Flight]:
-    """Return the messages that were in flight between two times, in the order of sending. O(steps ×
-    messages in flight).
-    """
-    end_us = trace.duration_us if end_us is None else end_us
-    messages: dict[str, MessageFrame] = {}
-    losses: dict[int, Step] = {}
-    for step in require_framed_steps(trace):
-        if step.kind in LOSSES:
-            losses[step.detail.message] = step
-        if step.frame is not None and step.time_us <= end_us:
-            messages.update(frame_of(step)["messages"])
-    all_flights = (
-        _build_flight(message, losses.get(message["id"])) for message in messages.values()
-    )
-    return [flight for flight in all_flights if flight.end_us >= start_us]
-
-
-def _build_flight(message: MessageFrame, loss: Step | None) -> Flight:
-    """Return the flight of a message, up to its arrival or loss."""
-    is_lost = message["lost"] or loss is not None
-    is_lost_in_network = is_lost and (
-        loss is None or loss.detail.get("why") not in LOSSES_ON_ARRIVAL
-    )
-    end_us = message["due_us"] if loss is None else loss.time_us
-    return Flight(
-        number=message["id"],
-        kind=message["kind"],
-        sender=message["sender"],
-        receiver=message["receiver"],
-        term=message["term"],
-        sent_us=message["sent_us"],
-        end_us=end_us,
-        is_lost=is_lost,
-        is_lost_on_its_way=is_lost_in_network,
-        is_reply=message["reply"],
-        is_refusal=message["reject"],
-    )
 
 
 class Reign(NamedTuple):

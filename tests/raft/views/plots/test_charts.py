@@ -11,6 +11,7 @@ from matplotlib.figure import Figure
 from matplotlib.patches import FancyArrowPatch, Rectangle
 
 from k8sedu import raft
+from k8sedu.raft.views.messages.flights import list_flights
 from k8sedu.raft.views.plots.charts import (
     ARROWS_MAX,
     LETTERS_MAX,
@@ -18,7 +19,7 @@ from k8sedu.raft.views.plots.charts import (
     message_lanes,
     term_timeline,
 )
-from k8sedu.raft.views.plots.spans import flights, names, reigns
+from k8sedu.raft.views.plots.spans import names, reigns
 from k8sedu.stage.plots import charts
 from k8sedu.stage.scenes.theme import colour
 from k8sedu.trace import NoFramesError, Trace
@@ -142,7 +143,7 @@ def test_term_timeline_marks_faults_where_they_happen() -> None:
 def test_message_lanes_draw_every_message_of_the_window_once() -> None:
     """The chart has as many arrows as messages in the interval; lost ones have a cross."""
     ax = message_lanes(run(), start_ms=1_480, end_ms=1_560)
-    flown = flights(run(), start_us=1_480_000, end_us=1_560_000)
+    flown = list_flights(run(), start_us=1_480_000, end_us=1_560_000)
     assert sum(isinstance(patch, FancyArrowPatch) for patch in ax.patches) == len(flown)
     assert len(flown) <= ARROWS_MAX
     crosses = [line for line in ax.lines if line.get_marker() == "x"]
@@ -153,13 +154,13 @@ def test_message_lanes_carry_letters_only_when_there_is_room() -> None:
     """For a short interval, each message has a letter; for the whole run, none has."""
     election = run().where("election_timeout")[0].time_ms
     assert "V" in written(message_lanes(run(), start_ms=election - 1, end_ms=election + 8))
-    assert len(flights(run())) > LETTERS_MAX
+    assert len(list_flights(run())) > LETTERS_MAX
     assert "V" not in written(message_lanes(run()))
 
 
 def test_message_lanes_of_a_long_run_are_thin_lines() -> None:
     """If there are too many messages for arrows, each still has a thin line."""
-    flown = flights(run())
+    flown = list_flights(run())
     assert len(flown) > ARROWS_MAX
     threads = [
         line

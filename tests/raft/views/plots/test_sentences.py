@@ -4,8 +4,8 @@ import pytest
 
 from k8sedu import raft
 from k8sedu.raft.papers.curves import Curve
+from k8sedu.raft.views.messages.flights import list_flights
 from k8sedu.raft.views.plots import sentences
-from k8sedu.raft.views.plots.spans import flights
 from k8sedu.trace import Trace
 
 
@@ -35,9 +35,9 @@ def test_the_title_of_terms_names_the_leaders() -> None:
 def test_the_title_of_messages_counts_losses() -> None:
     """The titles for no messages, no lost messages and some lost messages differ."""
     assert sentences.summarize_messages(()).en == "No messages are sent"
-    assert sentences.summarize_messages(flights(crashes())).en.endswith("none lost")
-    lost = sum(flight.is_lost for flight in flights(crashes(900)))
-    assert f"{lost} are lost" in sentences.summarize_messages(flights(crashes(900))).en
+    assert sentences.summarize_messages(list_flights(crashes())).en.endswith("none lost")
+    lost = sum(flight.is_lost for flight in list_flights(crashes(900)))
+    assert f"{lost} are lost" in sentences.summarize_messages(list_flights(crashes(900))).en
 
 
 def test_the_title_of_commits_counts_entries() -> None:

@@ -6,7 +6,8 @@ from itertools import pairwise
 import pytest
 
 from k8sedu import raft
-from k8sedu.raft.views.plots.spans import Flight, flights, names, reigns, spans, state
+from k8sedu.raft.views.messages.flights import Flight, list_flights
+from k8sedu.raft.views.plots.spans import names, reigns, spans, state
 from k8sedu.trace import NoFramesError, Trace
 
 
@@ -45,7 +46,7 @@ def test_spans_say_what_the_frames_say() -> None:
 
 def test_flights_are_sent_before_they_end() -> None:
     """A message arrives after it was sent, and every received or lost message is included."""
-    flown = {flight.number: flight for flight in flights(run())}
+    flown = {flight.number: flight for flight in list_flights(run())}
     assert all(flight.sent_us < flight.end_us for flight in flown.values())
     ended = {
         step.detail.message
@@ -65,7 +66,7 @@ def test_flights_lost_at_a_stopped_server_are_lost_at_the_door() -> None:
     """A message to a crashed server or over a blocked link is lost at the end of its way; one lost
     by the network is not.
     """
-    flown = {flight.number: flight for flight in flights(run())}
+    flown = {flight.number: flight for flight in list_flights(run())}
     for step in run().where("message_lost"):
         at_the_door = step.detail.why in {"partition", "receiver is down"}
         assert flown[step.detail.message].is_lost_on_its_way is not at_the_door
@@ -76,10 +77,10 @@ def test_flights_of_a_window_are_those_in_the_air() -> None:
     start_us, end_us = 800_000, 1_000_000
     expected = [
         flight
-        for flight in flights(run())
+        for flight in list_flights(run())
         if flight.end_us >= start_us and flight.sent_us <= end_us
     ]
-    assert flights(run(), start_us=start_us, end_us=end_us) == expected
+    assert list_flights(run(), start_us=start_us, end_us=end_us) == expected
     assert isinstance(expected[0], Flight)
 
 
