@@ -15,7 +15,7 @@ VERBS = Verbs(
             table="k8sedu.workload.views.placement_data:placement_table",
         ),
         "scores": View(table="k8sedu.workload.views.placement_data:score_table"),
-        "utilization": View(chart="k8sedu.workload.views.charts:utilization_chart"),
+        "utilization": View(chart="k8sedu.borg.views.usage.chart:utilization_chart"),
         "usage": View(
             chart="k8sedu.borg.views.usage.chart:usage_chart",
             table="k8sedu.borg.views.usage.chart:usage_table",

@@ -1,8 +1,8 @@
 """Charts of Borg: the cost of polling, the phases of a failover, head-of-line blocking; and a run
 as a table.
 
-Left out: utilization and waiting times, which `k8sedu.workload.views` draws for every cluster
-manager.
+Left out: utilization, which is in `usage`, and waiting times, which `k8sedu.workload.views` draws
+for every cluster manager.
 """
 
 from __future__ import annotations

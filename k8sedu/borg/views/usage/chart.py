@@ -18,6 +18,7 @@ from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import chart
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
+from k8sedu.workload.views import charts as workload_charts
 from k8sedu.workload.views.decision.amounts import name_of
 from k8sedu.workload.views.decision.runs import expect_frames
 from k8sedu.workload.views.incidents import incidents_of
@@ -29,6 +30,7 @@ STYLES = {
     "capacity": ("vermillion", "dotted", 1.6),
 }
 """Series → the color, style and width of its line."""
+PERCENT = Words("%", "%")
 
 
 @takes("resource", "only")
@@ -43,7 +45,7 @@ def usage_table(
         raise charts.ChartError(
             f"there is no resource {resource!r}, expected one of {', '.join(UNITS)}."
         )
-    if not all(hasattr(borglet, "loads") for borglet in frame_of(trace[-1]).more.borglets.values()):
+    if not _records_usage(trace):
         raise charts.ChartError(
             "this run was saved by a release that did not record the usage; simulate it again,"
             " for example with run.fork('')."
@@ -60,6 +62,13 @@ def usage_table(
     ]
     instants = pd.DataFrame(rows, columns=["time_ms", *SERIES, "killed"]).groupby("time_ms")
     return instants.agg(dict.fromkeys(SERIES, "last") | {"killed": "sum"}).reset_index()
+
+
+def _records_usage(trace: Trace) -> bool:
+    """Return False for a run without frames, and for one that an earlier release has saved."""
+    if not len(trace) or trace[0].frame is None:
+        return False
+    return all(hasattr(borglet, "loads") for borglet in frame_of(trace[-1]).more.borglets.values())
 
 
 @chart
@@ -80,14 +89,62 @@ def usage_chart(
     """
     rows = usage_table(trace, resource=resource, only=only)
     scale = TimeScale(*period_of(trace.duration_us, start_ms=start_ms, end_ms=end_ms))
+    unit = UNITS[resource][1]
+    return _draw_totals(trace, rows, scale, resource, unit, ax=ax, language=language, theme=theme)
+
+
+@chart
+@takes("resource")
+def utilization_chart(
+    trace: Trace,
+    *,
+    ax: Axes | None = None,
+    start_ms: float = 0,
+    end_ms: float | None = None,
+    resource: str = "cpu",
+    language: str | None = None,
+    theme: Theme = "light",
+) -> Axes:
+    """Plot the limit, the reservation and the usage in percent of all machines, as in Figure 12 of
+    the paper. A run that did not record the usage shows only the limits.
+    """
+    if not _records_usage(trace):
+        return workload_charts.utilization_chart(
+            trace,
+            ax=ax,
+            start_ms=start_ms,
+            end_ms=end_ms,
+            resource=resource,
+            language=language,
+            theme=theme,
+        )
+    rows = usage_table(trace, resource=resource)
+    machines = trace.parameters.machines.values()
+    total = sum(machine.capacity.get(resource, 0) for machine in machines) / UNITS[resource][0]
+    rows[list(SERIES)] *= 100 / (total or 1)
+    scale = TimeScale(*period_of(trace.duration_us, start_ms=start_ms, end_ms=end_ms))
+    return _draw_totals(
+        trace, rows, scale, resource, PERCENT, ax=ax, language=language, theme=theme
+    )
+
+
+def _draw_totals(
+    trace: Trace,
+    rows: pd.DataFrame,
+    scale: TimeScale,
+    resource: str,
+    unit: Words,
+    *,
+    ax: Axes | None,
+    language: str | None,
+    theme: Theme,
+) -> Axes:
     is_in_period = (1_000 * rows.time_ms).between(scale.start_us, scale.end_us)
     kills = rows[is_in_period & (rows.killed > 0)]
     first = max(int((1_000 * rows.time_ms <= scale.start_us).sum()) - 1, 0)
     rows = rows[is_in_period | (rows.index == first)]
-    title = _write_title(rows, resource, int(kills.killed.sum()))
-    y_label = say(
-        "{name} ({unit})", "{name}（{unit}）", name=name_of(resource), unit=UNITS[resource][1]
-    )
+    title = _write_title(rows, unit, int(kills.killed.sum()))
+    y_label = say("{name} ({unit})", "{name}（{unit}）", name=name_of(resource), unit=unit)
     ax = charts.axes(ax, title=title.in_(language), y=y_label.in_(language), theme=theme)
     times = [*rows.time_ms / 1_000, scale.x(scale.end_us)]
     with charts.style(theme):
@@ -115,13 +172,14 @@ def usage_chart(
     return ax
 
 
-def _write_title(rows: pd.DataFrame, resource: str, kill_count: int) -> Words:
+def _write_title(rows: pd.DataFrame, unit: Words, kill_count: int) -> Words:
     title = say(
-        "Limits reach {limit:g} {unit}, and usage peaks at {usage:g}",
-        "上限之和达到 {limit:g} {unit}，用量最高为 {usage:g} {unit}",
+        "Limits reach {limit:g}{gap}{unit}, and usage peaks at {usage:g}{gap}{unit}",
+        "上限之和达到 {limit:g}{gap}{unit}，用量最高为 {usage:g}{gap}{unit}",
+        gap="" if unit == PERCENT else " ",
         limit=round(rows.limit.max(), 1),
         usage=round(rows.usage.max(), 1),
-        unit=UNITS[resource][1],
+        unit=unit,
     )
     if not kill_count:
         return title
