@@ -17,7 +17,7 @@ from k8sedu.language import Words, say
 from k8sedu.raft.frames import GroupFrame
 from k8sedu.raft.views.election.arrangement import TIMER_GAP, Point, Ring, interpolate_point, is_in
 from k8sedu.raft.views.election.servers import text_box
-from k8sedu.raft.views.moment import configuration
+from k8sedu.raft.views.moment import configuration, quorums
 from k8sedu.sim.network import Link, Sides, find_sides
 from k8sedu.stage.scenes.outlines import arrow_head
 from k8sedu.stage.scenes.shapes import Icon, Line, Path, Rect, Shape
@@ -85,10 +85,15 @@ def order_by_sides(names: tuple[str, ...], partitions: Sequence[Sides]) -> tuple
 
 
 def majority_of(frame: GroupFrame) -> tuple[str, ...]:
-    """Return the side that has a majority of the voters, running or not; () if no side has."""
-    voters = frozenset(configuration(frame)["voters"])
-    sides = (side for side in sides_of(frame) if 2 * len(voters.intersection(side)) > len(voters))
-    return next(sides, ())
+    """Return the side that has a majority of the voters, running or not; () if no side has.
+
+    In a joint configuration, it needs a majority of both the old and the new voters.
+    """
+    voter_sets = quorums(configuration(frame))
+    for side in sides_of(frame):
+        if all(2 * len({*voters} & {*side}) > len(voters) for voters in voter_sets):
+            return side
+    return ()
 
 
 def reaches_quorum(frame: GroupFrame, leader: str) -> bool:

@@ -11,7 +11,7 @@ from support.picture_laws import said, shown
 from k8sedu import raft
 from k8sedu.raft.views import film
 from k8sedu.raft.views.election.arrangement import interpolate_point
-from k8sedu.raft.views.election.partitions import cut_off, sides_of
+from k8sedu.raft.views.election.partitions import cut_off, majority_of, sides_of
 
 
 def cut(fault: str):
@@ -220,3 +220,15 @@ def test_a_replaced_leader_does_not_lead_when_its_successor_crashes(fault: str):
     run = raft.simulate(script, size=3, seed=1, duration="200ms")
     *_, last_caption = run.lab().captions().values()
     assert "n1 does not know that its term 1 is over" in last_caption
+
+
+@pytest.mark.parametrize(
+    ("sides", "majority"), [("n1 n2 | n3 n4 n5", ()), ("n1 n5 | n2 n3 n4", ("n2", "n3", "n4"))]
+)
+def test_a_joint_configuration_needs_both_majorities(sides: str, majority: tuple[str, ...]) -> None:
+    """Three of the new five are not enough without two of the old three."""
+    script = f"at 0 timeout n3; at 50ms partition {sides}; at 60ms change n1 n2 n3 n4 n5"
+    config = raft.Config(changes_when_written=True)
+    run = raft.simulate(script, size=3, spares=2, config=config, duration="61ms")
+    assert run[-1].frame.nodes.n3.outgoing == ("n1", "n2", "n3")
+    assert majority_of(run[-1].frame) == majority
