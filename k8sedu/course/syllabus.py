@@ -21,7 +21,9 @@ from k8sedu.language import Words
 
 LECTURES = {
     "raft_election": "raft",
+    "raft_log": "raft_replication",
     "two_trees": "etcd",
+    "borg": "borg_cell",
     "kube_scheduler": "scheduler",
     "kube_proxy_modes": "services",
     "deployment": "workloads",

@@ -35,7 +35,11 @@ class Lecture(NamedTuple):
 
 LECTURES = (
     Lecture("raft", Words("Raft: how a leader is elected", "Raft：领导者是怎样选出来的"), 60),
+    Lecture(
+        "raft_replication", Words("Raft: how the log is replicated", "Raft：日志是怎样复制的"), 60
+    ),
     Lecture("etcd", Words("etcd: a store that remembers", "etcd：会记忆的存储"), 60),
+    Lecture("borg_cell", Words("Borg: sharing a cell", "Borg：共用一个单元"), 60),
     Lecture(
         "scheduler",
         Words("kube-scheduler: where does a Pod go?", "kube-scheduler：Pod 去哪里？"),
@@ -71,7 +75,7 @@ def names() -> dict[str, Words]:
     """Return all names for `k8sedu slides NAME`: the lectures, then the finished lessons.
 
     >>> list(names())[:4]
-    ['raft', 'etcd', 'scheduler', 'services']
+    ['raft', 'raft_replication', 'etcd', 'borg_cell']
     """
     ready = {lesson.file.removesuffix(".ipynb"): lesson.title for lesson in LESSONS if lesson.ready}
     return {lecture.name: lecture.title for lecture in LECTURES} | ready

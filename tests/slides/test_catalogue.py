@@ -90,9 +90,23 @@ def test_a_lesson_is_found_under_each_of_its_names(name: str) -> None:
     assert catalogue.find_deck_notebook(str(former)) == catalogue.find_deck_notebook(name)
 
 
+@pytest.mark.parametrize(
+    ("name", "file"),
+    [
+        ("borg", "16_borg.ipynb"),
+        ("borg_cell", "lectures/borg_cell.ipynb"),
+        ("raft_log", "02_raft_log.ipynb"),
+        ("raft_replication", "lectures/raft_replication.ipynb"),
+    ],
+)
+def test_a_lecture_leaves_its_lesson_the_name(name: str, file: str) -> None:
+    """The lesson and the lecture on one subject can both be built by name."""
+    assert catalogue.find_deck_notebook(name) == HOME / file
+
+
 def test_an_unknown_name_is_told_with_the_known_ones() -> None:
     """The error lists the known names."""
-    known = "raft, etcd, scheduler, services, workloads, pods, scaling, 00_map"
+    known = ", ".join([*(lecture.name for lecture in LECTURES), "00_map"])
     expected = rf"'zab' is neither a file nor a built-in deck; pass .* one of {known}"
     with pytest.raises(NotebookError, match=expected):
         catalogue.find_deck_notebook("zab")

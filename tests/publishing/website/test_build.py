@@ -375,7 +375,8 @@ def test_the_real_course_is_the_syllabus() -> None:
     assert [entry.title for entry in entries if not entry.is_lecture] == [
         lesson.title for lesson in LESSONS if lesson.ready
     ]
-    lectures = ["raft", "etcd", "scheduler", "services", "workloads", "pods", "scaling"]
+    lectures = ["raft", "raft_replication", "etcd", "borg_cell", "scheduler", "services"]
+    lectures += ["workloads", "pods", "scaling"]
     assert [entry.name for entry in entries if entry.is_lecture] == [
         f"lecture_{name}" for name in lectures
     ]
