@@ -159,8 +159,10 @@ def _write_outline(style: Style, opacity: float, scale: float) -> str:
         return "<a:ln><a:noFill/></a:ln>"
     dashes = ""
     if style.dashes:
-        dash, gap = (round(length / style.width * 100_000) for length in style.dashes)
-        dashes = f'<a:custDash><a:ds d="{dash}" sp="{gap}"/></a:custDash>'
+        shares = [round(length / style.width * 100_000) for length in style.dashes]
+        pairs = zip(shares[::2], shares[1::2], strict=False)
+        stops = "".join(f'<a:ds d="{dash}" sp="{gap}"/>' for dash, gap in pairs)
+        dashes = f"<a:custDash>{stops}</a:custDash>"
     arrowhead = '<a:tailEnd type="arrow" w="med" len="med"/>' if style.arrow else ""
     return (
         f'<a:ln w="{emu(style.width * scale)}" cap="{"flat" if dashes else "rnd"}">'

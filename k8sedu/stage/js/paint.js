@@ -15,7 +15,10 @@ export const svg = (tag, attributes = {}, ...children) => {
   return element;
 };
 
-export const paint = (role) => (role ? `var(--${role.replace(":", "-")})` : "none");
+export function paint(role) {
+  if (role?.[0] === "#") return role.includes("/") ? `light-dark(${role.split("/")})` : role;
+  return role ? `var(--${role.replace(":", "-")})` : "none";
+}
 
 const fixed = (value) => String(Math.round(value * 100) / 100);
 
@@ -101,7 +104,9 @@ class Sprite {
     this.style("fill", paint(fill));
     this.style("stroke", paint(stroke));
     if (stroke) this.write("stroke-width", width);
-    this.write("stroke-dasharray", dashed ? (width > 2 ? "7 5" : "4 3") : "none");
+    const isPattern = typeof dashed === "string", usual = width > 2 ? "7 5" : "4 3";
+    this.write("stroke-dasharray", isPattern ? dashed : (dashed && usual) || "none");
+    this.element.style.strokeLinecap = isPattern ? "butt" : "";
   }
 
   dressLabel({ size, weight, anchor, halo }) {

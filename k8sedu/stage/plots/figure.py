@@ -23,7 +23,14 @@ from k8sedu.language import Words
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.rendering.curves import path_of
-from k8sedu.stage.rendering.marks import Mark, Pen, flatten_to_marks, outline_of
+from k8sedu.stage.rendering.marks import (
+    USUAL_DASHES,
+    Mark,
+    Pen,
+    Style,
+    flatten_to_marks,
+    outline_of,
+)
 from k8sedu.stage.scenes.forms import LETTER
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.scene import Scene, walk
@@ -162,6 +169,13 @@ def _text_of(mark: Mark) -> Text:
     return text
 
 
+def _choose_linestyle(style: Style) -> Any:
+    """Matplotlib measures dashes in line widths."""
+    if style.dashes in USUAL_DASHES:
+        return 0, (3, 2.2)
+    return (0, [length / style.width for length in style.dashes]) if style.dashes else "solid"
+
+
 def _patch_of(mark: Mark) -> PathPatch | None:
     path_data, scale, shift = outline_of(mark)
     if not path_data:
@@ -172,7 +186,7 @@ def _patch_of(mark: Mark) -> PathPatch | None:
         path_of(path_data).transformed(transform),
         facecolor=style.fill,
         edgecolor=style.stroke,
-        linestyle=(0, (3, 2.2)) if style.dashes else "solid",
+        linestyle=_choose_linestyle(style),
         capstyle="butt" if style.dashes else "round",
         joinstyle="round",
         snap=False,

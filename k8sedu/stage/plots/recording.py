@@ -1,30 +1,29 @@
 """Turn a matplotlib figure into a scene, so that a walkthrough can point at it.
 
-Matplotlib draws the figure with a renderer that records shapes. Each color becomes the nearest
-role, so the scene has a dark theme, too.
+Matplotlib draws the figure with a renderer that records shapes. They keep their colors, dashes and
+hatches, and `chart_styles` adds the colors for the other theme.
 
-Left out: images, and the patterns of hatches and dashes.
+Left out: images.
 """
 
 from __future__ import annotations
 
-import math
 from collections.abc import Iterator
 from contextlib import ExitStack
 from dataclasses import replace
-from functools import lru_cache
 from typing import Any
 
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.backend_bases import GraphicsContextBase, RendererBase
-from matplotlib.colors import to_hex, to_rgb
+from matplotlib.colors import to_hex, to_rgba
 from matplotlib.container import Container
 from matplotlib.figure import Figure
 from matplotlib.legend import Legend
 from matplotlib.path import Path as Outline
 from matplotlib.transforms import Bbox, Transform
 
+from k8sedu.stage.plots.chart_styles import choose_role, draw_hatch
 from k8sedu.stage.plots.charts import ChartError, theme_on
 from k8sedu.stage.plots.figure_alternatives import describe_figure
 from k8sedu.stage.scenes.axis import NOTES, TimeAxis, since
@@ -35,14 +34,12 @@ from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.parts import Parts
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Label, Path, Rect, Shape
-from k8sedu.stage.scenes.theme import Theme, colour, roles
 
 DPI = 100
 MIDDLE_OF_LETTERS = 0.35
 """How far the middle of a text is above its baseline, as a share of its size."""
 INCIDENT_ROOM = 30
 """A text higher than this above a chart is a legend, not the label of an incident."""
-HATCH_OPACITY = 0.3
 MAX_RECORDED_SHAPES = 5_000
 SERIES = "series/"
 PARTS = Parts(things={r"series/(\d+)/\d+/name": "series/{}|axis"})
@@ -122,11 +119,6 @@ def _raise_text_above_curtain(shape: Shape, axis: TimeAxis | None) -> Shape:
     return replace(shape, layer=NOTES, opacity=since(axis.time_at(shape.x - shape.size)))
 
 
-@lru_cache(maxsize=256)
-def _find_role(color: str, theme: Theme) -> str:
-    return min(roles(), key=lambda role: math.dist(to_rgb(color), to_rgb(colour(role, theme))))
-
-
 class _Recorder(RendererBase):
     """Collects what matplotlib draws. The names of the methods are matplotlib's."""
 
@@ -136,6 +128,10 @@ class _Recorder(RendererBase):
         self._width = float(figure.bbox.width)
         self._height = float(figure.bbox.height)
         self._theme = theme_on(figure.get_facecolor())
+        backgrounds = (to_hex(area.get_facecolor()) for area in (figure, *figure.axes))
+        self._has_background = any(
+            choose_role(color, self._theme) != "paper" for color in backgrounds
+        )
         self._groups: list[str] = []
         self._series_numbers: dict[str, int] = {}
 
@@ -162,7 +158,7 @@ class _Recorder(RendererBase):
         size = self.points_to_pixels(font.get_size_in_points())
         middle = float(y - MIDDLE_OF_LETTERS * size)
         weight = 400 if font.get_weight() in {"normal", 400} else 600
-        role = _find_role(to_hex(gc.get_rgb()), self._theme)
+        role = choose_role(to_hex(gc.get_rgb()), self._theme, is_text=True)
         if to_hex(gc.get_rgb()) == "#ffffff":
             role = "on:blue"  # white letters stand on a dark bar in both themes
         self._add_shape(
@@ -176,11 +172,42 @@ class _Recorder(RendererBase):
         transform: Transform,
         rgbFace: Any = None,  # noqa: N803 - matplotlib's name
     ) -> None:
-        style = self._read_style(gc, rgbFace)
-        if not style.get("stroke") and style.get("fill", "paper") == "paper":
-            # The path is invisible, or is a background in the color of the paper.
-            return
-        strokes = list(self._flatten_path(gc, path.transformed(transform), is_area="fill" in style))
+        outline = path.transformed(transform)
+        stroke = self._read_stroke(gc)
+        fill = self._read_fill(rgbFace)
+        if fill.get("fill") == "paper" and not (stroke or self._has_background):
+            fill = {}  # a background in the color of the paper
+        if stroke and fill and stroke["opacity"] != fill["opacity"]:  # a shape has one opacity
+            self._add_outline(gc, outline, fill)
+            self._add_outline(gc, outline, stroke)
+        elif stroke or fill:
+            self._add_outline(gc, outline, stroke | fill)
+        if gc.get_hatch():
+            self._add_hatch(gc, outline)
+
+    def _read_stroke(self, gc: GraphicsContextBase) -> dict[str, Any]:
+        opacity = float(gc.get_rgb()[3])
+        if not (gc.get_linewidth() and opacity):
+            return {}
+        _, pattern = gc.get_dashes()
+        lengths = [] if pattern is None else list(map(self.points_to_pixels, pattern))
+        return {
+            "stroke": choose_role(to_hex(gc.get_rgb()), self._theme),
+            "width": float(self.points_to_pixels(gc.get_linewidth())),
+            "dashed": " ".join(map(format_svg_number, lengths)) or False,
+            "opacity": opacity,
+        }
+
+    def _read_fill(self, face: Any) -> dict[str, Any]:
+        opacity = 0.0 if face is None else float(to_rgba(face)[3])
+        if not opacity:
+            return {}
+        return {"fill": choose_role(to_hex(face), self._theme), "opacity": opacity}
+
+    def _add_outline(
+        self, gc: GraphicsContextBase, outline: Outline, style: dict[str, Any]
+    ) -> None:
+        strokes = list(self._flatten_path(gc, outline, is_area="fill" in style))
         xs = {x for stroke in strokes for x, _ in stroke}
         ys = {y for stroke in strokes for _, y in stroke}
         is_rectangle = len(xs) == len(ys) == 2 and len(set(strokes[0])) == 4
@@ -195,24 +222,16 @@ class _Recorder(RendererBase):
             )
             self._add_shape(Path("", "".join(f"M{line}" for line in lines), **style))
 
-    def _read_style(self, gc: GraphicsContextBase, face: Any) -> dict[str, Any]:
-        style: dict[str, Any] = {}
-        stroke_alpha = gc.get_rgb()[3]
-        if gc.get_linewidth() and stroke_alpha:
-            _, dash_pattern = gc.get_dashes()
-            style["stroke"] = _find_role(to_hex(gc.get_rgb()), self._theme)
-            style["width"] = float(self.points_to_pixels(gc.get_linewidth()))
-            style["dashed"] = dash_pattern is not None
-            style["opacity"] = float(stroke_alpha)
-        if face is not None:
-            opacity = float(face[3]) if len(face) > 3 else 1.0
-            if opacity:
-                style["fill"] = _find_role(to_hex(face), self._theme)
-                style["opacity"] = opacity
-        if gc.get_hatch() and style.get("fill", "paper") == "paper":
-            style["fill"] = _find_role(to_hex(gc.get_hatch_color()), self._theme)
-            style["opacity"] = HATCH_OPACITY
-        return style
+    def _add_hatch(self, gc: GraphicsContextBase, outline: Outline) -> None:
+        color = gc.get_hatch_color()
+        style = {
+            "stroke": choose_role(to_hex(color), self._theme),
+            "width": float(self.points_to_pixels(gc.get_hatch_linewidth())),
+            "opacity": float(to_rgba(color)[3]),
+        }
+        page = Bbox.from_bounds(0, 0, self._width, self._height)
+        lines = draw_hatch(gc.get_hatch_path(), outline, gc.get_clip_rectangle() or page, DPI)
+        self._add_outline(gc, lines, style)
 
     def _flatten_path(
         self, gc: GraphicsContextBase, path: Outline, *, is_area: bool

@@ -12,6 +12,7 @@ from html import escape
 from k8sedu.stage.rendering.marks import (
     ICON_BOX,
     ICON_STROKE,
+    USUAL_DASHES,
     Mark,
     Pen,
     Run,
@@ -72,7 +73,7 @@ def paint(style: Style) -> str:
         return attributes
     attributes += f' stroke="{style.stroke}" stroke-width="{format_svg_number(style.width)}"'
     if style.dashes:
-        attributes += f' stroke-dasharray="{" ".join(map(str, style.dashes))}"'
+        attributes += f' stroke-dasharray="{" ".join(map(format_svg_number, style.dashes))}"'
     return attributes
 
 
@@ -112,7 +113,9 @@ def _write_line(mark: Mark) -> str:
 
 def _write_path(mark: Mark) -> str:
     transform = f' transform="{_write_translation(mark.x, mark.y)}"' if mark.x or mark.y else ""
-    return f'<path d="{escape(mark.style.d)}"{transform} {_write_paint(mark)} {ROUND}/>'
+    # Round caps would close the small gaps of a chart's own pattern.
+    ends = ROUND if mark.style.dashes in {(), *USUAL_DASHES} else 'stroke-linejoin="round"'
+    return f'<path d="{escape(mark.style.d)}"{transform} {_write_paint(mark)} {ends}/>'
 
 
 def _write_arc(mark: Mark) -> str:

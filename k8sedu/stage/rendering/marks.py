@@ -41,6 +41,8 @@ ICON_BOX = 16
 ICON_STROKE = 1.8
 """The width of an icon's lines, in a box of `ICON_BOX`."""
 HALO = 4
+USUAL_DASHES = ((4, 3), (7, 5))
+"""The dash and the gap of a thin line, and of a thick one."""
 BASELINE = 0.35
 """How far the baseline is below the middle of a line of text, as a share of the font size."""
 ANCHOR_SHARE = LEFT_OF_ANCHOR
@@ -94,7 +96,7 @@ class Style(NamedTuple):
     Attributes:
         fill, stroke: `#RRGGBB` or "none". The stroke of a text is its halo.
         width: the width of the stroke in px.
-        dashes: the lengths of a dash and a gap in px; empty for a solid line.
+        dashes: the lengths of dashes and gaps in px; empty for a solid line.
         size: the font size, the size of an icon, the corner radius of a rectangle, or the scale
             of an enlarged path.
         d: the outline of a path or an icon.
@@ -106,7 +108,7 @@ class Style(NamedTuple):
     fill: str = "none"
     stroke: str = "none"
     width: float = 0
-    dashes: tuple[int, ...] = ()
+    dashes: tuple[float, ...] = ()
     size: float = 0
     d: str = ""
     runs: tuple[Run, ...] = ()
@@ -164,7 +166,7 @@ class Mark(NamedTuple):
             numbers = scale * radius, sweep  # the sweep is an angle, so it is not scaled
         # The size of a path is its scale, and 0 means that it has not been scaled.
         size = (self.style.size or 1) if self.kind == "path" else self.style.size
-        dashes = tuple(round(scale * length) for length in self.style.dashes)
+        dashes = tuple(max(1, round(scale * length)) for length in self.style.dashes)
         style = self.style._replace(
             size=scale * size, width=scale * self.style.width, dashes=dashes
         )
@@ -336,9 +338,11 @@ def outline_of(mark: Mark) -> Outline:
 
 
 def _style_of(shape: Shape, pen: Pen) -> Style:
-    dashes: tuple[int, ...] = ()
-    if shape.dashed:
-        dashes = (7, 5) if shape.width > 2 else (4, 3)
+    dashes: tuple[float, ...] = ()
+    if isinstance(shape.dashed, str):
+        dashes = tuple(map(float, shape.dashed.split()))
+    elif shape.dashed:
+        dashes = USUAL_DASHES[shape.width > 2]
     return Style(pen.colour(shape.fill), pen.colour(shape.stroke), shape.width, dashes)
 
 

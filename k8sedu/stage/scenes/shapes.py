@@ -39,6 +39,8 @@ class Shape:
         fill: color role of the inside; `None` for no fill.
         stroke: color role of the outline.
         width: width of the outline in px.
+        dashed: whether the outline is dashed, or the lengths of its dashes and gaps in px, such as
+            "8 3 2 3".
         layer: higher layers are drawn above lower ones. Within a layer or group, later shapes are
             above earlier ones.
         label: the accessible name, which also appears when the reader points at the shape. It is
@@ -52,7 +54,7 @@ class Shape:
     fill: str | None = None
     stroke: str | None = None
     width: float = 1.5
-    dashed: bool = False
+    dashed: bool | str = False
     opacity: Number = 1.0
     layer: int = 0
     label: str | Words | None = None

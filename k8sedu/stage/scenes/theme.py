@@ -10,6 +10,9 @@ A *role* is the name of a color, such as "ink", "blue" or "term-3". It can have 
 - `wash:` is paler still, for the background of a whole area.
 - `text:` is a shade that can be read on paper, on any wash, and on the role's own tint.
 
+A color outside the palette, as in a user's chart, is `#RRGGBB`, or `#RRGGBB/#RRGGBB` for the light
+and the dark theme. It has no prefixes.
+
 Source: Okabe and Ito, "Color Universal Design" (2008); WCAG 2.1, relative luminance and contrast
 ratio.
 Left out: custom themes.
@@ -19,7 +22,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from functools import cache
+from functools import lru_cache
 from typing import Literal, TypeAlias
 
 from k8sedu.errors import K8sEduError
@@ -82,17 +85,22 @@ MIN_TEXT_CONTRAST = 4.6
 """Minimum contrast of text, slightly above 4.5."""
 
 
+OWN_COLOR = re.compile(r"#[0-9A-F]{6}(/#[0-9A-F]{6})?")
+
+
 class RoleError(K8sEduError, ValueError):
     """Raised for an unknown color role."""
 
 
-@cache
+@lru_cache(maxsize=4096)
 def canonical(role: str) -> str:
     """Return the canonical name of a role: terms become their colors, and aliases are resolved.
 
     >>> canonical("term-2"), canonical("tint:good"), canonical("on:term-7")
     ('purple', 'tint:green', 'on:blue')
     """
+    if OWN_COLOR.fullmatch(role):
+        return role
     prefix, colon, name = role.rpartition(":")
     if name.startswith("term-"):
         number = name.removeprefix("term-")
@@ -110,7 +118,7 @@ def canonical(role: str) -> str:
     return prefix + colon + name
 
 
-@cache
+@lru_cache(maxsize=4096)
 def colour(role: str | None, theme: Theme = "light") -> str:
     """Return the color of a role as `#RRGGBB`, or "none".
 
@@ -119,6 +127,8 @@ def colour(role: str | None, theme: Theme = "light") -> str:
     """
     if role is None:
         return "none"
+    if OWN_COLOR.fullmatch(role):
+        return role.split("/")[0 if theme == "light" else -1]
     prefix, _, name = canonical(role).rpartition(":")
     base_color = PALETTE.get(name) or PAPER[theme][name]
     if prefix in {"tint", "wash"}:
