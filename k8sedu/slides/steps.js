@@ -35,14 +35,8 @@ export function followFragments(box) {
   const before = shownSteps.get(box);
   if (!player || step === before) return;
   shownSteps.set(box, step);
-  const { clock } = player;
   const stops = stopsOf(box);
-  clock.oneByOne = true;
-  player.seek(() => {
-    if (before !== step - 1 || isPreview || player.isStill?.()) return clock.jump(stops[step]);
-    if (clock.goal < stops[before]) clock.jump(stops[before]); // the last click is still playing
-    clock.play();
-  });
+  player.showStop(stops[step], before === step - 1 && !isPreview ? stops[before] : undefined);
 }
 
 /** Move the fragments to where the mouse has left an animation, so that a clicker continues there. @param {HTMLElement} box */

@@ -56,6 +56,7 @@ MODULES = (
     "spotlight",
     "together",
     "arrival",
+    "talk",
     "player",
 )
 LAB_PARTS = ("scriptbox", "running")

@@ -1,9 +1,11 @@
 // Keys work only while the player has the focus, and they never go further. On a slide, the keys of a clicker belong to the deck.
 
+import { findTalkSlide } from "./talk.js";
+
 const DECK_TURNS = [" ", "ArrowLeft", "ArrowRight", "PageUp", "PageDown"];
 
 export function press(player, event) {
-  const path = event.composedPath(), target = path[0], isOnSlide = player.el.closest(".frame");
+  const path = event.composedPath(), target = path[0], isOnSlide = player.el.closest(".frame") ?? findTalkSlide(player.el);
   const isForControl = target.matches("input, select, textarea, .log") || path.includes(player.boxes.element);
   if (isOnSlide && !isForControl && DECK_TURNS.includes(event.key)) return;
   event.stopPropagation();

@@ -4,6 +4,7 @@
 
 import { widthOf } from "./extent.js";
 import { fitHeadline } from "./headline.js";
+import { findTalkSlide, measureTalkRoom } from "./talk.js";
 
 const PICTURE = [752, 904]; // least and greatest width of a picture with its card, in units of --u
 const COLUMN = [266, 232]; // beside a picture of the least and of any greater width
@@ -114,6 +115,7 @@ export class Layout {
   heights() {
     const { el } = this.player;
     if (el.closest(".frame") || (el.closest("[data-fitted]") && !document.fullscreenElement)) return [Infinity, Infinity];
+    if (findTalkSlide(el) && !document.fullscreenElement) return Array(2).fill(measureTalkRoom(el));
     if (document.body.dataset.vscodeThemeKind || window.google?.colab) {
       const visible = (outerHeight || screen.availHeight) - BARS;
       return [visible * OF_NOTEBOOK, visible];

@@ -22,6 +22,7 @@ import { withPatches } from "./patches.js";
 import { Pointing } from "./pointing.js";
 import { Scrubber } from "./scrubber.js";
 import { Spotlight } from "./spotlight.js";
+import { findTalkSlide, joinTalk, removeSteps } from "./talk.js";
 import { TaskCard } from "./task.js";
 import { Terminal } from "./terminal.js";
 import { join, lead, leave } from "./together.js";
@@ -65,7 +66,7 @@ export class Player {
 
   // Where the film is shown: in a lecture (on a slide or in full screen), on a telephone, or else on a page.
   locate() {
-    this.isLecture = Boolean(this.el.closest(".frame")) || document.fullscreenElement === this.el;
+    this.isLecture = Boolean(this.el.closest(".frame") ?? findTalkSlide(this.el)) || document.fullscreenElement === this.el;
     this.isTelephone = !this.isLecture && innerWidth < TELEPHONE && !this.el.closest('[data-fitted="page"]');
   }
 
@@ -291,6 +292,17 @@ export class Player {
     this.clock.pause();
     this.clock.oneByOne = isOn;
     this.run();
+  }
+
+  // Go to a step of a slide. The way there is played only from `previous`, the step before it.
+  showStop(stop, previous) {
+    const { clock } = this;
+    clock.oneByOne = true;
+    this.seek(() => {
+      if (previous === undefined || this.isStill?.()) return clock.jump(stop);
+      if (clock.goal < previous) clock.jump(previous); // the last click is still playing
+      clock.play();
+    });
   }
 
   // What a clicker does: the next sentence, or the one before. Tells whether there was one, so that a slide knows when to go on.
@@ -537,9 +549,13 @@ export default {
     const home = document.createElement("div");
     el.append(home);
     if (model.get("key")) (window.k8seduLive ??= new Set()).add(model.get("key"));
-    for (const film of document.querySelectorAll(`.k8sedu-film[data-beside="${model.get("key")}"]`)) film.hidden = true;
+    for (const film of document.querySelectorAll(`.k8sedu-film[data-beside="${model.get("key")}"]`)) {
+      film.hidden = true;
+      removeSteps(film);
+    }
     const player = new Player(withPatches(model), home, LongRun, Lab);
     showOnArrival(home);
+    joinTalk(player);
     return () => { // a reopened notebook must show its saved copies of the film and the cards
       window.k8seduLive?.delete(model.get("key"));
       for (const key of player.task.card?.keys ?? []) window.k8seduCards?.delete(key);

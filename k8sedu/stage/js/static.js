@@ -73,6 +73,10 @@ function watch(element, markup) {
 // Most outputs of a lesson have no copy of this script, and call this function (see shared_scripts.py).
 (window.k8seduMountFilms = () => {
   const script = '.k8sedu-film > script[type="module"]';
+  // In a talk, the still would give the end away. Quarto moves it out of the output, to stretch it.
+  for (const still of document.querySelectorAll(".reveal .slides img[data-summary]")) {
+    if (still.closest("section")?.querySelector(".k8sedu-data")) still.remove();
+  }
   for (const element of document.querySelectorAll(".k8sedu-film:not([data-mounted])")) {
     if (!element.querySelector(".k8sedu-data")) continue; // Jupyter has removed the scripts of an unsigned output
     const borrowed = element.querySelector(script) ? "" : (document.querySelector(script)?.outerHTML ?? "");
