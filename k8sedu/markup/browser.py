@@ -61,6 +61,26 @@ class BrowserError(K8sEduError):
     """No browser was found, or the page has an error."""
 
 
+class BrowserTimeoutError(BrowserError):
+    """A page was not ready in time, or was too large for the browser."""
+
+
+@contextmanager
+def report_timeout(activity: str) -> Iterator[None]:
+    """Replace Playwright's report of a timeout or a crash with one sentence about an activity."""
+    from playwright.sync_api import Error
+    from playwright.sync_api import TimeoutError as PlaywrightTimeoutError
+
+    try:
+        yield
+    except PlaywrightTimeoutError as error:
+        raise BrowserTimeoutError(f"{activity} timed out") from error
+    except Error as error:
+        if "crashed" not in error.message.partition("\n")[0]:
+            raise
+        raise BrowserTimeoutError(f"{activity} crashed the browser") from error
+
+
 def executable() -> str:
     """Return the path of Chromium.
 

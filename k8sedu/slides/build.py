@@ -2,7 +2,8 @@
 the deck.
 
 The deck is first written to a temporary file and measured. It replaces an older deck only if the
-build succeeds, so a lecturer who builds it the night before always has a working deck.
+build succeeds, so a lecturer who builds it the night before always has a working deck. A deck that
+only took too long to measure works, and is kept.
 
 Left out: keeping outputs on disk, where they would become outdated. Only `watching` reuses them.
 """
@@ -20,9 +21,11 @@ from k8sedu.markup.branding import branding_of
 from k8sedu.markup.browser import (
     PAGE_TIMEOUT_MS,
     BrowserError,
+    BrowserTimeoutError,
     Visit,
     chromium,
     create_browser_folder,
+    report_timeout,
 )
 from k8sedu.markup.notebook import Notebook
 from k8sedu.slides import fit, handout, paper, powerpoint
@@ -153,7 +156,31 @@ def _render_deck(deck: Deck, order: DeckOptions) -> tuple[Deck, str]:
                 raise
             remark = f"full slides are fitted when the deck opens, but cannot be listed: {error}"
             return replace(deck, remarks=(*deck.remarks, remark)), page
-        return _measure_and_print(deck, page, order, browser), page
+        try:
+            with report_timeout("measuring the deck"):
+                return _measure_and_print(deck, page, order, browser), page
+        except BrowserTimeoutError as error:
+            return _keep_unmeasured(deck, page, order, error), page
+
+
+def _keep_unmeasured(deck: Deck, page: str, order: DeckOptions, error: BrowserTimeoutError) -> Deck:
+    """Return the deck with a remark. It does not need the measurement, since it fits itself.
+
+    Raises:
+        BrowserTimeoutError: the order is strict; or it has exports, and only the HTML was written.
+    """
+    advice = "shorten long outputs, or tag them scroll-output"
+    if order.strict:
+        raise BrowserTimeoutError(f"{error}, so --strict did not write {order.html}; {advice}")
+    exports = [str(file) for file in (order.pdf, order.handout, order.pptx) if file]
+    if exports:
+        write_whole(order.html, page)
+        raise BrowserTimeoutError(
+            f"{error}, so {order.html} was written, but the export to {', '.join(exports)} did"
+            f" not finish; {advice}"
+        )
+    remark = f"{error}, so the HTML was written without checking for full slides; {advice}"
+    return replace(deck, remarks=(*deck.remarks, remark))
 
 
 def inspect(deck: Deck, html: str, order: DeckOptions, browser: Any) -> list[str]:

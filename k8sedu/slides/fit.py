@@ -29,7 +29,7 @@ def open_deck(visit: Visit, file: Path) -> Any:
     """Open the deck in print layout with all slides and their films."""
     page = visit.open_offline(file, "?print-pdf")
     page.wait_for_function("() => window.k8seduDeck")
-    page.evaluate("() => k8seduDeck.ready")
+    page.wait_for_function("() => k8seduDeck.ready.then(() => true)")  # `evaluate` has no timeout
     page.wait_for_selector(".pdf-page", state="attached")
     page.wait_for_function(MOUNTED)
     page.evaluate(

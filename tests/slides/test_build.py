@@ -1,7 +1,9 @@
 from __future__ import annotations
 
 import json
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -70,3 +72,23 @@ def test_a_series_has_its_notebooks_in_order_with_distinct_addresses(tmp_path: P
     assert deck.title == "Votes · Logs"
     assert [slide.cell for slide in deck.slides] == ["part1-a", "part2-a"]
     assert '<html lang="en" data-theme="dark">' in order.html.read_text("utf-8")
+
+
+@pytest.mark.needs("chromium")
+def test_a_timeout_keeps_the_html(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """It is a remark, or an error if more was ordered. Only a strict build writes nothing."""
+    monkeypatch.setattr("k8sedu.slides.build.PAGE_TIMEOUT_MS", 1)
+
+    def build_deck(name: str, **options: Any) -> tuple[str, ...]:
+        # Playwright runs only once in a thread, and other tests keep it running in this one.
+        with ThreadPoolExecutor(1) as thread:
+            order = DeckOptions(html=tmp_path / f"{name}.html", **options)
+            return thread.submit(write, NOTEBOOK, order).result().remarks
+
+    (remark,) = build_deck("plain")
+    assert remark.startswith("measuring the deck timed out, so the HTML was written")
+    with pytest.raises(BrowserError, match=r"paper.html was written, but the export to .*a.pdf"):
+        build_deck("paper", pdf=tmp_path / "a.pdf")
+    with pytest.raises(BrowserError, match="--strict did not write"):
+        build_deck("strict", strict=True)
+    assert {file.name for file in tmp_path.iterdir()} == {"plain.html", "paper.html"}

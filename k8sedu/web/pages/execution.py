@@ -1,5 +1,5 @@
-"""Run a notebook for a deck or a page, from top to bottom, in a fresh kernel and in the notebook's
-own folder.
+"""Run a notebook for a deck or a page, from top to bottom, in a fresh kernel of this Python and in
+the notebook's own folder.
 
 A deck shows the current output of its code, not the output from when the file was saved. So saved
 outputs are ignored unless the author asks for them, and nothing is cached between builds. If a cell
@@ -24,7 +24,7 @@ from typing import Any
 from k8sedu.course.lesson_cells import prepare_for_publishing
 from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.markup.notebook import Notebook, NotebookError, notebook_from_json
-from k8sedu.web.pages.kernelspec import FOLDER_LAST
+from k8sedu.web.pages.kernelspec import FOLDER_LAST, make_manager_class
 from k8sedu.web.pages.notebook import read
 
 CELL_TIMEOUT_S = 300
@@ -128,6 +128,7 @@ def execute(
         timeout=CELL_TIMEOUT_S,
         startup_timeout=CELL_TIMEOUT_S,
         kernel_name="python3",
+        kernel_manager_class=make_manager_class(),
         # The kernel's advice about transports does not help a lecturer.
         extra_arguments=[*FOLDER_LAST, "--log-level=CRITICAL"],
         resources={"metadata": {"path": str(path.absolute().parent)}},

@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -128,3 +129,15 @@ def test_a_thread_runs_a_former_path_and_closes_its_loop(tmp_path: Path) -> None
         ran = pool.submit(execute, tmp_path / "34_write_raft.ipynb").result()
         assert pool.submit(asyncio.get_event_loop).result().is_closed()
     assert (ran.path, ran.cells[0].outputs[0]["data"]["text/plain"]) == (path, "2")
+
+
+def test_the_kernel_is_this_python(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Jupyter may prefer a kernel python3 whose environment was deleted."""
+    stale = {"argv": ["/no/such/python", "{connection_file}"], "display_name": "old"}
+    folder = tmp_path / "kernels" / "python3"
+    folder.mkdir(parents=True)
+    (folder / "kernel.json").write_text(json.dumps(stale), encoding="utf-8")
+    monkeypatch.setenv("JUPYTER_DATA_DIR", str(tmp_path))
+    monkeypatch.setenv("JUPYTER_PREFER_ENV_PATH", "0")
+    notebook = execute(saved(tmp_path, {"which": "import sys; print(sys.prefix, end='')"}))
+    assert notebook.cells[0].outputs[0]["text"] == sys.prefix
