@@ -237,6 +237,8 @@ class Reader:
                         f" {format_exact_time(axis.start_us)} to {format_exact_time(axis.end_us)}; set start= or end="
                     )
                 return Target(self.read_name(row) if row else None, time_us)
+            if moment == NOW and row and not name:
+                return Target(self.read_name(row))  # without an axis, all is drawn as it is now
             if not name:
                 raise WalkthroughError(
                     f"the note at {short(text)} needs a time axis, but the picture shows none"

@@ -5,10 +5,12 @@ from __future__ import annotations
 import pytest
 from support.tiny_film import draw_server, make_film
 
-from k8sedu import K8sEduError, Say
+from k8sedu import K8sEduError, Say, stage
 from k8sedu.stage import Frame, Label, Line, Scene, walk_through
 from k8sedu.stage.scenes.axis import TimeAxis
 from k8sedu.stage.scenes.footprints import list_footprints
+from k8sedu.stage.scenes.scene import Scene
+from k8sedu.stage.scenes.shapes import Label
 
 SHAPES = (
     *draw_server("n1", 100, 100),
@@ -140,3 +142,13 @@ def test_a_text_keeps_off_the_lines_of_other_notes(target, y):
         if mark.text and mark.text.en == "hot"
     )
     assert text.box.level == pytest.approx(y)
+
+
+def test_without_a_time_axis_a_note_on_a_name_now_points_at_the_name() -> None:
+    """Programs for a view that had a time axis keep working when it loses that axis."""
+    scene = Scene(shapes=(Label("name", 200, 100, "n1"),))
+    stills = {
+        stage.walkthrough(scene, [Say("Look.", note={key: "leader"})]).still()
+        for key in ("n1", "n1@now")
+    }
+    assert len(stills) == 1
