@@ -1,10 +1,10 @@
-// Share a slide between a column of text and a column with an animation, so that the animation's labels have 14 pt.
-// film_sizes.py says how much room each layout of the animation needs for that.
+// Share a slide between a column of text and a column with an animation or a chart, whose labels should have 14 pt.
+// picture_sizes.py says how much room each layout of the picture needs for that.
 
 import { all } from "./split.js";
 import { playerOf } from "./steps.js";
 
-/** @typedef {{wide: number[], narrow?: number[], zooms: boolean, caption_em: number}} FilmSizes */
+/** @typedef {{wide: number[], narrow?: number[], zooms?: boolean, caption_em?: number}} PictureSizes */
 /** @typedef {{style: string, width?: number, mostLines?: number}} Arrangement */
 
 const FRAME_WIDTH = 960; // px, before a film is scaled to its box
@@ -13,7 +13,7 @@ const COMFORTABLE_TEXT = 340; // px; a narrower column suits only short lines
 const MOST_NARROW_LINES = 3; // of one paragraph or list item
 const SPARE_WIDTH = 4; // px, for rounding
 
-/** @param {HTMLElement} box @returns {FilmSizes} */
+/** @param {HTMLElement} box @returns {PictureSizes} */
 const sizesOf = (box) => JSON.parse(box.dataset.sizes ?? "");
 
 /** The background of a picture in PowerPoint is this much larger than the picture. @param {HTMLElement} box */
@@ -22,6 +22,7 @@ const rimOf = (box) => parseFloat(getComputedStyle(box).getPropertyValue("--rim"
 /** Return how large the labels of a layout are in a box; 1 means 14 pt. @param {HTMLElement} box @param {number[]} layout */
 function rateLayout(box, [width, height]) {
   const { caption_em: captionEm, zooms } = sizesOf(box);
+  if (captionEm === undefined) return Math.min(box.clientWidth / width, box.clientHeight / height);
   const frameWidth = zooms ? box.clientWidth : Math.min(box.clientWidth, width);
   const lines = Math.ceil((1.04 * captionEm * CAPTION.size) / (frameWidth * (1 - CAPTION.sides / FRAME_WIDTH)));
   const room = box.clientHeight - Math.max(1, lines) * CAPTION.line - CAPTION.padding;
@@ -54,7 +55,7 @@ function listArrangements(box) {
 /** @param {HTMLElement} columns @param {Arrangement} arrangement */
 function applyArrangement(columns, { style, width = 0 }) {
   columns.className = `columns ${style}`.trim();
-  columns.style.setProperty("--film-width", `${width}px`);
+  columns.style.setProperty("--picture-width", `${width}px`);
 }
 
 /** @param {HTMLElement} columns */
@@ -74,7 +75,7 @@ function chooseArrangement(box, columns, fitText) {
     applyArrangement(columns, arrangement);
     const isReadable = () => countMostLines(columns) <= (arrangement.mostLines ?? Infinity);
     if (fitText(() => isReadable() && chooseLayout(box).rating >= 1)) return true;
-    // The text now has its smallest size, so the film has the most room.
+    // The text now has its smallest size, so the picture has the most room.
     const { rating } = chooseLayout(box);
     if (rating > bestRating && fitText(() => isReadable() && chooseLayout(box).rating >= rating)) {
       best = arrangement;
@@ -86,14 +87,15 @@ function chooseArrangement(box, columns, fitText) {
 }
 
 /**
- * Arrange the columns of a sheet if it has two, and only one has a film. Return whether the sheet now fits.
+ * Arrange the columns of a sheet if it has two, and only one picture. Return whether the sheet now fits.
  * @param {HTMLElement} sheet
  * @param {(isAcceptable: () => boolean) => boolean} fitText sets the largest font size that fits and is acceptable
  */
 export function arrangeColumns(sheet, fitText) {
-  const boxes = all(sheet, ".film[data-sizes]");
+  const boxes = all(sheet, ".columns :is(.film, .picture, .chart, .scrolled)");
   const [columns] = all(sheet, ".body > .columns");
-  if (boxes.length !== 1 || columns.children.length !== 2 || columns.querySelector(".picture, .chart, .scrolled")) return false;
+  if (boxes.length !== 1 || !boxes[0].dataset.sizes || columns.children.length !== 2) return false;
+  if (sheet.querySelector(".cue")) return false; // a lesson's slide has a listing, and arranges its own columns
   sheet.classList.add("arranging", "unwrapped");
   const fits = chooseArrangement(boxes[0], columns, fitText);
   sheet.classList.remove("arranging", "unwrapped");

@@ -1,9 +1,9 @@
 """A deck as one self-contained HTML file.
 
 Each slide is a sheet of 1280 × 720, laid out by `deck.css`. When the deck opens, `fit.js` and
-`split.js` make each slide fit, `columns.js` divides it between a text and a film, and `deck.js` gives
-a film the remaining space. `steps.js` makes its steps fragments of reveal.js. The file contains the
-player only once.
+`split.js` make each slide fit, `columns.js` divides it between a text and a picture, and `deck.js`
+gives a film the remaining space. `steps.js` makes its steps fragments of reveal.js. The file
+contains the player only once.
 
 Left out: custom themes. As everywhere in k8sedu, there is a light and a dark theme.
 """
@@ -20,7 +20,7 @@ from k8sedu.markup import charts
 from k8sedu.markup.branding import Branding
 from k8sedu.markup.prose import plain, require_offline
 from k8sedu.slides import reveal
-from k8sedu.slides.film_sizes import write_film_sizes
+from k8sedu.slides.picture_sizes import write_chart_sizes, write_film_sizes
 from k8sedu.slides.structure import Block, Deck, Slide
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme
@@ -213,6 +213,9 @@ def _render_columns(blocks: list[Block]) -> str:
 
 def _render_block(block: Block, *, is_in_column: bool = False) -> str:
     opening_tag = f'<div class="{block.kind}"'
+    write_sizes = {"film": write_film_sizes, "picture": write_chart_sizes}.get(block.kind)
+    if is_in_column and write_sizes and (sizes := write_sizes(block.html)):
+        opening_tag += f' data-sizes="{escape(sizes)}"'
     if block.fragment:
         step = f' data-step="{block.step}"' if block.step else ""
         opening_tag = f'<div class="{block.kind} fragment"{step}'
@@ -222,8 +225,6 @@ def _render_block(block: Block, *, is_in_column: bool = False) -> str:
             "still": None if block.still is None else int(block.still),
             "answer": block.clicks.answer,
         }
-        if is_in_column and (sizes := write_film_sizes(block.html)):
-            attributes["sizes"] = escape(sizes)
         data = "".join(
             f' data-{key}="{value}"' for key, value in attributes.items() if value is not None
         )

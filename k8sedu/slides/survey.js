@@ -130,8 +130,9 @@
       return addPicture(block, box, runs.map((run) => run.text).join(""));
     }
     const gap = flow ? y - flow.bottom : 0, home = block.closest(".column, .body");
+    const isInRow = isFirst && css(item.parentElement).display === "flex";
     const fragment = fragmentOf(block), is_prose = Boolean(home) && !isOnPanel(block);
-    if (!home || flow?.home !== home || flow.fragment > fragment || flow.item.is_prose !== is_prose || gap < -2) {
+    if (!home || flow?.home !== home || flow.fragment > fragment || flow.item.is_prose !== is_prose || gap < -2 || isInRow) {
       const text = add(block, { kind: "text", paragraphs: [], is_prose, is_footer: block.matches(".footer") });
       flow = { item: text, home, top: y, bottom: y, left: Infinity, right, starts: new Map() };
     }

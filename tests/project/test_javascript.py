@@ -35,6 +35,7 @@ def test_eslint_finds_nothing() -> None:
         "k8sedu/course/first_screen",
         "k8sedu/markup",
         "k8sedu/homework/sandbox/webassembly",
+        "k8sedu/slides/columns.js",
         "k8sedu/slides/fit.js",
         "k8sedu/slides/sentences.js",
         "k8sedu/slides/split.js",

@@ -285,3 +285,13 @@ def test_a_lab_is_a_plain_animation() -> None:
     """The player of a live one would tell the audience to choose Run All."""
     lab = {"text/html": '<div class="k8sedu-film" data-live="true"></div>'}
     assert '<div class="k8sedu-film"></div>' in html_of(deck(code("a", "lab()", shows=lab)))
+
+
+@pytest.mark.parametrize("lines", [1, 10])
+@pytest.mark.parametrize("tags", [("column",), ("column", "hide-input")])
+def test_a_film_in_a_column_stays_beside_its_text(lines: int, tags: tuple[str, ...]) -> None:
+    """Its code, however long, joins the text."""
+    film = {"text/html": Player(specimen()).page_part()}
+    cells = prose("rule", "## Rule\n- a\n- b\n- c"), code("film", "x\n" * lines, *tags, shows=film)
+    (slide,) = deck(*cells).slides
+    assert [block.kind for block in slide.blocks if block.column] == ["film"]

@@ -20,6 +20,7 @@ def test_every_variable_of_the_style_is_defined() -> None:
         "--u",
         "--columns",
         "--done",
+        "--caption",
     }
     assert used <= set(re.findall(r"(--[\w-]+):", style()))
 

@@ -1,15 +1,18 @@
-"""How much room an animation needs on a slide, so that its labels are legible.
+"""How much room an animation or a chart needs on a slide, so that its labels are legible.
 
 A deck arranges its columns before the players start (`columns.js`). So the sizes are read from the
 cell's output. A walkthrough has two layouts: a wide one for slides, and a narrow one for phones.
 
-Left out: a narrow layout for other animations, whose steps for a phone are not those of a slide.
+Left out: a narrow layout for other animations, whose steps for a phone are not those of a slide;
+images other than matplotlib's, whose letters cannot be measured.
 """
 
 from __future__ import annotations
 
+import base64
 import json
 import math
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
@@ -29,6 +32,9 @@ from k8sedu.stage.scenes.zoom import MAX_ZOOM_SCALE
 
 NOTE_PREFIX = "pen/"
 """The ids of the shapes that a walkthrough writes on its picture begin with this."""
+CHART_SIZE = re.compile(r'viewBox="0 0 ([\d.]+) ([\d.]+)"')
+CHART_LETTERS = re.compile(r"scale\(([\d.]+) -\1\)")
+"""Matplotlib draws a text at size 100, and scales it by group 1."""
 
 
 class Size(NamedTuple):
@@ -60,6 +66,20 @@ def write_film_sizes(player: str) -> str:
         if all(map(_can_replace, narrow, wide)):
             sizes["narrow"] = measure_room(narrow)
     return json.dumps(sizes)
+
+
+def write_chart_sizes(image: str) -> str:
+    """Return the same for the HTML of a chart; nothing for any other image."""
+    data = re.search(r"data:image/svg\+xml;base64,([\w+/=]+)", image)
+    if not data or "data-sized" in image:
+        return ""
+    svg = base64.b64decode(data[1]).decode(errors="replace")
+    size = CHART_SIZE.search(svg)
+    letter = 100 * min(map(float, CHART_LETTERS.findall(svg)), default=0)
+    if not (size and letter):
+        return ""
+    scale = SMALLEST_PT / PT_PER_PX / letter
+    return json.dumps({"wide": [math.ceil(scale * float(side)) for side in size.groups()]})
 
 
 def measure_room(scenes: Iterable[Scene]) -> Size:

@@ -1,0 +1,104 @@
+"""A rule and its picture share a slide, with legible labels, in HTML, PDF and PPTX."""
+
+from __future__ import annotations
+
+from itertools import combinations
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support.documents import pdf_texts
+
+from k8sedu import Say, etcd, raft, scheduler
+from k8sedu.kube.scheduler.builders import node, pod
+from k8sedu.markup.notebook import Cell, Notebook
+from k8sedu.slides.build import DeckOptions, inspect
+from k8sedu.slides.deck import html_of
+from k8sedu.slides.structure import deck_of
+from k8sedu.stage import Player
+from k8sedu.stage.browser.embedding import page_part
+from k8sedu.stage.browser.encoding import add_slides
+
+pytestmark = pytest.mark.needs("chromium")
+
+SHORT_RULE = "- Requests count\n- Usage does not\n- One node wins"
+LONG_RULE = """A follower accepts AppendEntries only if its log has the previous entry.
+
+- Otherwise it refuses, and the leader steps back by one entry
+- Conflicting entries are deleted
+- The leader never deletes its own"""
+CHART = (
+    '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 450 180" aria-label="A chart">'
+    '<g transform="scale(0.09 -0.09)"/></svg>'
+)
+"""Its letters have size 9, as matplotlib writes them."""
+
+
+def show_film(player: Player) -> dict[str, str]:
+    """Return an output with all layouts, as the kernel of a deck writes it."""
+    return {"text/html": page_part(player.film, encoded=add_slides(player.encoded(), player.film))}
+
+
+def make_slide(name: str, rule: str, data: dict[str, str]) -> tuple[Cell, Cell]:
+    output = {"output_type": "display_data", "data": data}
+    picture = Cell(
+        f"{name}-picture", "code", "show()", {"tags": ["hide-input", "column"]}, (output,)
+    )
+    return Cell(name, "markdown", f"## {name}\n{rule}"), picture
+
+
+@pytest.fixture(scope="module")
+def built(browser: Any, tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, list[str]]:
+    """Return the folder with the deck in all three formats, and the remarks of the build."""
+    nodes = [node("tiny", cpu="2"), node("roomy", cpu="8")]
+    run = scheduler.simulate(objects=nodes, arrivals=[("1s", [pod("api", cpu="3")])], duration="2s")
+    cards = run.walkthrough([Say("One is *too* `small`.", at="filter", show="nodes, filter")])
+    trees = etcd.run_commands("put dinner pizza; put dinner soup; get dinner at 2").walkthrough(
+        [Say("The old value is still there.", at="end", show="all")]
+    )
+    election = raft.simulate("at 0 timeout n1", size=3, duration="100ms").play()
+    cells = (
+        *make_slide("cards", SHORT_RULE, show_film(cards)),
+        *make_slide("trees", LONG_RULE, show_film(trees)),
+        *make_slide("election", SHORT_RULE, show_film(election)),
+        *make_slide("chart", SHORT_RULE, {"image/svg+xml": CHART}),
+    )
+    folder = tmp_path_factory.mktemp("columns")
+    deck = deck_of(Notebook(folder / "d.ipynb", cells))
+    order = DeckOptions(html=folder / "d.html", pdf=folder / "d.pdf", pptx=folder / "d.pptx")
+    order.html.write_text(html_of(deck), encoding="utf-8")
+    return folder, inspect(deck, html_of(deck), order, browser)
+
+
+def test_no_slide_is_too_full_and_no_label_too_small(built: tuple[Path, list[str]]) -> None:
+    assert built[1] == []
+
+
+@pytest.mark.needs("poppler")
+def test_a_page_has_the_rule_and_its_picture(built: tuple[Path, list[str]]) -> None:
+    cards, trees, election, _ = pdf_texts(built[0] / "d.pdf")
+    assert all(word in cards for word in ("Usage", "roomy"))
+    assert all(word in trees for word in ("Conflicting", "pizza"))
+    assert all(word in election for word in ("Usage", "n1"))
+
+
+def test_the_deck_has_a_legible_chart_and_styled_captions(
+    built: tuple[Path, list[str]], watch: Any
+) -> None:
+    page = watch(width=1280, height=720, offline=True).page
+    page.goto((built[0] / "d.html").as_uri() + "?print-pdf")
+    page.wait_for_selector(".pdf-page", state="attached")
+    box = page.locator("#chart .picture img").bounding_box()
+    assert 9 * min(box["width"] / 450, box["height"] / 180) * 0.75 >= 14
+    assert page.locator("#cards p.caption").inner_html() == "One is <i>too</i> <code>small</code>."
+
+
+def test_texts_do_not_overlap_in_powerpoint(built: tuple[Path, list[str]]) -> None:
+    pptx = pytest.importorskip("pptx")
+    for slide in pptx.Presentation(built[0] / "d.pptx").slides:
+        texts = [shape for shape in slide.shapes if shape.name.startswith("!!text")]
+        assert texts
+        for one, other in combinations(texts, 2):
+            width = min(one.left + one.width, other.left + other.width) - max(one.left, other.left)
+            height = min(one.top + one.height, other.top + other.height) - max(one.top, other.top)
+            assert min(width, height) < pptx.util.Pt(2), (one.text, other.text)
