@@ -9,8 +9,6 @@ from k8sedu import K8sEduError, Say, stage
 from k8sedu.stage import Frame, Label, Line, Scene, walk_through
 from k8sedu.stage.scenes.axis import TimeAxis
 from k8sedu.stage.scenes.footprints import list_footprints
-from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.shapes import Label
 
 SHAPES = (
     *draw_server("n1", 100, 100),
