@@ -64,7 +64,12 @@ def draw_exchange(routing: Routing, exchange: Exchange, form: Form, caption: Wor
     """Draw a packet after its latest hop."""
     is_phone = form.name == "phone"
     form = form._replace(height=PHONE_HEIGHT if is_phone else SLIDE.height)
-    layout = _lay_out(form, is_outside=exchange.connection.origin == "outside")
+    is_outside = exchange.connection.origin == "outside"
+    if is_outside:
+        # The packet meets only the NodePort's rules, which a traffic policy can make different.
+        rules = routing.rules._replace(inside=routing.rules.outside, outside=())
+        routing = routing._replace(rules=rules)
+    layout = _lay_out(form, is_outside=is_outside)
     rows = rows_of(routing, layout)
     table_top = bottom(layout.pods if is_phone else layout.node) + 4
     shapes = (

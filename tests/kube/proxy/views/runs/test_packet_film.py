@@ -124,3 +124,18 @@ def test_a_missing_request_is_explained() -> None:
     )
     with pytest.raises(WalkError, match="simulate the run again"):
         packet_film(replace(run, steps=tuple(steps)))
+
+
+@pytest.mark.parametrize(
+    ("policy", "node", "shares"),
+    [("Cluster", "node-4", ["1/3"] * 3), ("Local", "node-2", ["all"]), ("Local", "node-4", [])],
+)
+def test_a_packet_from_outside_meets_the_rules_of_the_node_port(
+    policy: str, node: str, shares: list[str]
+) -> None:
+    """With the policy Local, the rules for the ClusterIP would contradict a dropped packet."""
+    run = simulate(policy=policy)
+    request = run.where("request", client="outside", node=node)[0]
+    texts = said(packet_film(run, request=request).frames[-1])
+    assert [text for shape_id, text in texts.items() if shape_id.endswith("/share")] == shares
+    assert ("no endpoint" in texts.values()) == (request.detail.outcome == "dropped")
