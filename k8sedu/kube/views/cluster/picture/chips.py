@@ -37,7 +37,7 @@ LOOKS = {
     STRAY: Look(STILL_RUNS, "alert", "vermillion"),
 }
 LISTED_READY = Words("listed ready", "记为就绪")
-SHORT_WORDS = {"completed": "done", "OOMKilled": "OOM"}
+SHORT_WORDS = {"completed": "done", "OOMKilled": "OOM", "terminating": "stopping"}
 GENERATED_SUFFIX = re.compile(r"-([bcdfghjklmnpqrstvwxz2456789]{5}|\d+)$")
 DescribePod: TypeAlias = Callable[[Pod], tuple[Detail, ...]]
 
