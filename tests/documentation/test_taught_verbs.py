@@ -31,18 +31,9 @@ WITHOUT_A_VERB = {
     # A search that finds nothing returns None, for which the function shows a sentence.
     "break_controller.md": ["kube.views.play(run)  # says that the search found nothing"],
     "objects_and_api.md": ["else kube.views.play(wrong)"],
-    # With `end_s`, the last step sums up the run until then. The verb's `end` only cuts.
-    "scaling.ipynb": [
-        "kube.views.play(updated, start_s=9, end_s=12)",
-        "kube.views.play(calm, end_s=134)",
-        "kube.views.play(calm, start_s=130, end_s=445)",
-    ],
-    "workloads.ipynb": ["kube.views.play(stuck, start_s=5, end_s=29)"],
     # These replay what a student has typed. A script would read the files that it names from disk.
     "access_control.md": ["dict(before.files), commands="],
     "configmaps_and_secrets.md": ["dict(before.files), commands="],
-    # This is one chart of two runs, whereas `compare` draws a chart for each.
-    "services.ipynb": ["views.failover_timeline({mode: runs[mode]"],
 }
 """File → the calls whose picture no verb gives."""
 OLDER_KEYWORD = re.compile(

@@ -1,62 +1,161 @@
-"""The last step of each animation in a lecture shows the answer of its heading.
+"""In the lectures on Pods and controllers, each picture shows what its sentence says, and the last
+one shows the answer to its heading.
 
-`test_lecture_walkthroughs.py` tests the other four lectures.
+`test_lecture_walkthroughs.py` tests the lectures on Raft, etcd, the scheduler and Services.
 """
 
 from __future__ import annotations
 
 import json
-from pathlib import Path
+from collections.abc import Iterator
 
 import pytest
 from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
 from support.picture_laws import broken, said
 
+from k8sedu.slides import catalogue
 from k8sedu.stage import Player
-from k8sedu.stage.scenes.motion import text_at
+from k8sedu.stage.animation.document import Document
 
-LECTURES = Path(__file__).parents[2] / "notebooks" / "lectures"
-ANSWERS = {
+EVIDENCE = {
     "pods": {
-        "how many containers start": ("app", "logs", "pause"),
-        "when does the address change": ("10.244.1.3 (was 10.244.1.2)",),
-        "what does kubectl get pods say": ("Running", "1 of 1 ready", "hung", "lost"),
-        "when does it respond": ("5 restarts", "0 of 1 ready", "loading"),
-        "does a liveness probe help": ("1 restart", "3 of 3", "600 lost"),
-        "which Pod is evicted": ("has evicted web", "more than it requested", "request 300Mi"),
+        "how many containers start": {
+            "lists two": ["app", "logs", "not pause"],
+            "A third one": ["held by the pause container"],
+        },
+        "when does the address change": {
+            "We kill app": ["10.244.1.2", "1 restart", "not 10.244.1.3"],
+            "We kill pause": ["10.244.1.3 (was 10.244.1.2)"],
+        },
+        "what does kubectl get pods say": {
+            "stays Running": ["Running", "1 of 1 ready", "hung", "lost"],
+        },
+        "what do the probes do": {
+            "traffic stops": ["hung, not ready", "sends it no requests", "not restart"],
+            "fails too": ["1 restart"],
+            "ready again": ["1 of 1 ready", "1 restart", "not hung"],
+        },
+        "how many starts": {
+            "waits 10 s": ["back-off: 10 s left", "1 restart"],
+            "six restarts": ["6 restarts", "waits 300 s", "CrashLoopBackOff"],
+        },
+        "when does it respond": {
+            "third check fails": ["loading", "3 of 3"],
+            "No container gets": ["3 restarts", "loading"],
+        },
+        "does a liveness probe help": {
+            "times out": ["1 of 3", "not lost"],
+            "queue is lost": ["1 restart", "3 of 3", "960 lost"],
+        },
+        "evicted repeatedly": {
+            "has to **evict**": ["evicted", "MemoryPressure", "pending"],
+            "same node": ["not pending", "not MemoryPressure"],
+            "the next Pod": ["2h46q | evicted", "w9rhl | evicted"],
+        },
+        "which Pod is evicted": {
+            "almost full": ["150Mi, no request", "290Mi, request 300Mi", "not Evicted"],
+            "evicts it": ["web | 0 of 1 ready", "Evicted", "325Mi, request 300Mi"],
+        },
     },
     "scaling": {
-        "do they start together": ("3 Pods ready", "db:1, not ready", "data-db-2"),
-        "what is in its file": ("finds: order 1", "cordoned"),
-        "when does `db-0` return": ("off", "3 Pods ready", "taint nodes", "400 s"),
-        "what starts its log collector": ("node-4 joins", "DaemonSet log has 4 Pods ready"),
-        "does each node always have one": ("template: fluentd:2", "starting"),
-        "when are there ten Pods": ("from 7 to 10 Pods", "load 20/s"),
-        "does autoscaling keep up": ("14,000 lost",),
-        "when do the first Pods stop": ("from 10 to 5 Pods", "the last 300 s"),
-        "which outage lasts longest": ("Deployment queue", "1 ready endpoint", "7,040 lost"),
+        "do they start together": {
+            "only db-0": ["has 1", "db-1 waits until db-0 is ready"],
+            "db-1 follows": ["has 2", "db-2 waits until db-1 is ready"],
+            "created last": ["has 3", "waits until db-2 is ready", "data-db-2"],
+        },
+        "what is in its file": {
+            "delete db-0": ["db-0 | terminating"],
+            "finds: **order 1**": ["data-db-0", "has 3"],
+        },
+        "when does `db-0` return": {
+            "stays terminating": ["db-0 | terminating", "has 2"],
+            "Only now": ["has 3", "data-db-0", "taint nodes", "not terminating"],
+        },
+        "what starts its log collector": {
+            "creates one": ["DaemonSet log", "wants 4", "pending"],
+            "starts on node-4": ["wants 4, has 4", "not pending", "not starting"],
+        },
+        "does each node always have one": {
+            "first deletes": ["terminating", "has 2"],
+            "no working collector": ["template: fluentd:2", "starting", "not terminating"],
+        },
+        "when are there ten Pods": {
+            "wants three": ["2 Pods × 107 % CPU ÷ 80 % target = 2.67 → 3"],
+            "still behind": ["has 7", "load 385/s"],
+            "tenth Pod": ["10 ready endpoints", "load 20/s"],
+        },
+        "does autoscaling keep up": {
+            "before the next check": ["has 2", "4,000 lost"],
+            "Ten Pods are enough": ["has 10", "14,000 lost", "not waiting"],
+        },
+        "when do the first Pods stop": {
+            "highest result": ["has 10", "the last 300 s"],
+            "remove Pods": ["wants 5, has 5"],
+        },
+        "which outage lasts longest": {
+            "A third of the pages": ["4,000 lost", "400 lost"],
+            "has none": ["8 ready endpoints", "| 0 ready endpoints", "10,200 lost"],
+            "is replaced": ["1 ready endpoint", "10,200 lost", "7,040 lost"],
+        },
     },
     "workloads": {
-        "which acts first": ("API server", "controller manager", "scheduler", "kubelet"),
-        "what replaces it": ("ReplicaSet web:1", "wants 4, has 4", "delete pod"),
-        "how many new Pods": ("1 restart", "wants 4, has 4"),
-        "does it still count": ("No owner", "app=debug", "selects app=web", "wants 4, has 4"),
-        "what happens first": ("web:2, ready", "at least 4", "at most 5"),
-        "what do users notice": ("98 lost", "web:2, not ready", "14 s"),
-        "which Pods serve users": ("The rollout waits", "3 available", "wants 3, has 3"),
-        "rollout undo": ("wants 4 Pods of web:1", "4 available"),
-        "when are they replaced": ("4 Pods ready", "web:1, not ready", "400 s"),
-        "how many requests are lost": ("API server", "answered, 0 lost"),
+        "reacts to the manifest first": {
+            "creates a ReplicaSet": ["controller manager: Deployment", "has 0"],
+            "creates the Pods": ["controller manager: ReplicaSet", "4 pending"],
+            "Four Pods are ready": ["has 4", "not starting"],
+        },
+        "what replaces it": {
+            "no longer counts": ["terminating", "wants 4, has 3"],
+            "creates a new one": ["pending", "wants 4, has 4"],
+            "right again": ["wants 4, has 4", "not dj89h | ready", "not terminating"],
+        },
+        "how many new Pods": {
+            "All four containers": ["error", "not | ready"],
+            "still count": ["1 restart", "wants 4, has 4", "not error"],
+        },
+        "does it still count": {
+            "only three": ["No owner", "wants 4, has 3"],
+            "a replacement": ["No owner", "app=debug", "selects app=web", "wants 4, has 4"],
+        },
+        "manages ReplicaSets": {"the other down": ["ReplicaSet web:1", "ReplicaSet web:2"]},
+        "what happens first": {
+            "rollout waits": ["5 Pods, at most 5", "starting", "not terminating"],
+            "five are available": ["5 available", "not terminating"],
+            "Only now": ["terminating", "4 available", "not starting"],
+        },
+        "At most five Pods": {"now run web:2": ["web:2, ready", "at least 4", "at most 5"]},
+        "what do users notice": {
+            "no endpoints": ["| 0 ready endpoints"],
+            "is back": ["4 ready endpoints", "98 lost", "web:2, not ready"],
+        },
+        "which Pods serve users": {
+            "both limits are reached": ["5 Pods, at most 5", "3 available, at least 3", "error"],
+            "three old Pods stay": ["3 ready endpoints", "answered, 0 lost", "wants 3, has 3"],
+        },
+        "rollout undo": {
+            "Undo copies": ["wants 4 Pods of web:1"],
+            "both can go": ["wants 0, has 0", "terminating"],
+            "scales up": ["wants 4 Pods of web:1", "wants 4, has 4, rev. 3"],
+        },
+        "when are they replaced": {
+            "still listed": ["off", "not NotReady"],
+            "still count": ["NotReady", "wants 4, has 4", "not 6qzst"],
+            "Only then": ["6qzst | ready", "6nz8d | ready", "400 s"],
+        },
+        "how many requests are lost": {"no request is lost": ["841 answered, 0 lost"]},
     },
 }
-"""Lecture → words of a question → what the last step must show."""
+"""Lecture → words of a heading → words of a sentence → texts that its picture shows, or does "not"
+show. The last entry below a heading is the last sentence of its walkthrough.
+"""
 
 
-def animations(name):
-    """Run the cells of a lecture that end in an animation, and yield each with its heading."""
-    cells = json.loads((LECTURES / f"{name}.ipynb").read_text("utf-8"))["cells"]
-    shell, heading = InteractiveShell.instance(), ""
+def run_walkthroughs(name: str) -> Iterator[tuple[str, Document]]:
+    """Run all cells of a lecture, and yield each animation with its heading."""
+    cells = json.loads(catalogue.find_deck_notebook(name).read_text("utf-8"))["cells"]
+    shell = InteractiveShell.instance()
+    heading = ""
     try:
         for cell in cells:
             source = "".join(cell["source"])
@@ -72,14 +171,26 @@ def animations(name):
         InteractiveShell.clear_instance()
 
 
-@pytest.mark.parametrize("name", ANSWERS)
-def test_the_last_step_shows_the_answer(name, monkeypatch):
-    """Every animation has its answer in the picture or the caption, and keeps the laws."""
-    monkeypatch.chdir(LECTURES)
-    found = list(animations(name))
-    for (heading, film), (question, answer) in zip(found, ANSWERS[name].items(), strict=True):
-        assert question in heading
-        last = film.frames[-1]
-        seen = " | ".join([text_at(last.scene.caption, 0, "en"), *said(last).values()])
-        assert [words for words in answer if words not in seen.replace("**", "")] == [], seen
-        assert broken(film, lines=2 if name == "pods" else 1) == []
+@pytest.mark.parametrize("name", EVIDENCE)
+def test_the_last_step_shows_the_answer(name: str) -> None:
+    """A sentence is the author's claim, so only the picture counts as evidence."""
+    walkthroughs = list(run_walkthroughs(name))
+    mismatches = []
+    for (heading, film), (words, evidence) in zip(
+        walkthroughs, EVIDENCE[name].items(), strict=True
+    ):
+        assert words in heading
+        sentences = [frame for frame in film.frames if frame.is_key]
+        assert not sentences[0].is_answer
+        assert [frame.is_answer for frame in sentences].count(True) == heading.count("? → ")
+        assert list(evidence)[-1] in sentences[-1].scene.caption.en
+        for claim, texts in evidence.items():
+            (sentence,) = (frame for frame in sentences if claim in frame.scene.caption.en)
+            picture = " | ".join(said(sentence).values())
+            mismatches += [
+                (claim, text, picture)
+                for text in texts
+                if (text.removeprefix("not ") in picture) == text.startswith("not ")
+            ]
+        mismatches += [(heading, law) for law in broken(film)]
+    assert not mismatches, "\n".join(map(str, mismatches))
