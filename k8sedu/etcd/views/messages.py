@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
-from k8sedu.etcd.api import PutRequest
+from k8sedu.etcd.api import PutRequest, to_bytes
 from k8sedu.etcd.commands import words_of
 from k8sedu.etcd.etcdserver.entry import read_entry
 from k8sedu.etcd.faults import FAULTS_BY_STEP
@@ -88,7 +88,9 @@ class EtcdWording(Wording):
         """Return the command in a log entry."""
         request = read_entry(data).request if data.startswith('{"id":') else None
         if isinstance(request, PutRequest):
-            return words_of("put", readable(request.key), readable(request.value))
+            return words_of(
+                "put", *(readable(to_bytes(text)) for text in (request.key, request.value))
+            )
         return super().word_command(data)
 
     def word_request(self, flight: Flight) -> Content:
@@ -160,7 +162,9 @@ def _word_result(answer: Mapping[str, Any]) -> tuple[str | Words, ...]:
         return _word_watch_response(answer, revision)
     if "succeeded" in answer:
         outcome = (
-            Words("succeeded", "成功") if answer["succeeded"] else Words("failed", "比较不成立")
+            Words("txn succeeded", "事务成功")
+            if answer["succeeded"]
+            else Words("comparison failed", "比较不成立")
         )
         return (outcome, _word_keys(answer["kvs"])) if answer["kvs"] else (outcome, revision)
     if "kvs" in answer:

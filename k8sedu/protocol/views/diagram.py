@@ -24,7 +24,7 @@ from k8sedu.protocol.views.story import MESSAGES, Row, clock_us, find_flight_end
 from k8sedu.protocol.views.variables import answer_in, culprit, new_state
 from k8sedu.stage.scenes.shapes import Circle, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, widest
-from k8sedu.stage.sequence.drawing import draw_marks
+from k8sedu.stage.sequence.drawing import View
 from k8sedu.stage.sequence.marks import Arrow, Banner, Mark, Paper, Phase, Sign, Time
 from k8sedu.trace import Frozen, Trace
 
@@ -116,7 +116,7 @@ class Diagram:
         layout = self.layout
         paper = Paper(layout.lanes, layout.left, layout.form.width - 2, self.top, self.bottom)
         # Marks count their y from the top of the paper. The labels' column is drawn here.
-        yield from draw_marks([item for item in items if not isinstance(item, Shape)], paper)
+        yield from View(paper).draw([item for item in items if not isinstance(item, Shape)])
         yield from (item for item in items if isinstance(item, Shape))
 
     def _row_y(self, number: int, first: int) -> float:

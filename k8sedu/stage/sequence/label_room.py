@@ -41,6 +41,11 @@ class Segment(NamedTuple):
         share = (y - self.y1) / (self.y2 - self.y1) if self.y2 > self.y1 else 0
         return self.x1 + share * (self.x2 - self.x1)
 
+    def find_y(self, x: float) -> float:
+        """Return how high the line is at an x, or at its end that is closer to that."""
+        share = (x - self.x1) / (self.x2 - self.x1) if self.x2 != self.x1 else 1
+        return self.y1 + min(max(share, 0), 1) * (self.y2 - self.y1)
+
 
 class Room:
     """The boxes and arrows that a new label must avoid."""
@@ -52,18 +57,26 @@ class Room:
 
     def is_free(self, box: Box) -> bool:
         """Return whether a box meets no obstacle."""
-        x, y, width, height = box
-        for other in self.boxes:
-            shares_rows = other.y < y + height and y < other.y + other.h
-            if shares_rows and other.x < x + width + 3 and x < other.x + other.w + 3:
-                return False
-        return not any(segment.crosses(box) for segment in self.segments)
+        return self._find_clearance(box) is None
 
     def lower_until_free(self, box: Box) -> Box:
         """Return a box at the first free place from its own downward."""
-        while not self.is_free(box):
-            box = Box(box.x, box.y + 2, box.w, box.h)
+        while (y := self._find_clearance(box)) is not None:
+            box = Box(box.x, y, box.w, box.h)
         return box
+
+    def _find_clearance(self, box: Box) -> float | None:
+        """Return the next y to try for a box that meets an obstacle, and None for a free box."""
+        x, y, width, height = box
+        for left, top, other_width, other_height in self.boxes:
+            shares_rows = top < y + height and y < top + other_height
+            if shares_rows and left < x + width + 3 and x < left + other_width + 3:
+                return top + other_height
+        for segment in self.segments:
+            if segment.y2 > y and segment.crosses(box):
+                # Within the box's width, the line is lowest at one of the box's two sides.
+                return max(segment.find_y(x), segment.find_y(x + width), y) + 1
+        return None
 
     def keep_near(self, area: Box) -> None:
         """Drop the obstacles above and below an area."""

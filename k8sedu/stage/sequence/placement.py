@@ -45,10 +45,8 @@ TIME_STEP = 4.0
 """How much lower a later moment is at least."""
 LOOK_BACK = 4 * LINE_HEIGHT
 """How far a label can reach above the row of its moment."""
-DROPS = (36.0, 28.0, 20.0, 14.0, 10.0)
-"""How far the quickest arrow falls. A diagram takes the first value with which it fits."""
-MAX_FITTED_EVENTS = 100
-"""A diagram with more events scrolls anyway."""
+DROPS = (10.0, 16.0, 24.0, 34.0)
+"""How far the quickest arrow falls. A diagram takes the largest value with which it fits."""
 
 
 class Event(NamedTuple):
@@ -80,11 +78,15 @@ class Rows(NamedTuple):
 
 def fit_rows(events: Sequence[Event], paper: Paper) -> Rows:
     """Place events, which are in the order of time, with the steepest arrows that fit the paper."""
-    for drop in DROPS[:-1] if len(events) <= MAX_FITTED_EVENTS else ():
-        rows = _Placer(paper, drop).place(events)
-        if rows.height <= paper.bottom - paper.top:
-            return rows
-    return _Placer(paper, DROPS[-1]).place(events)
+    tightest, *steeper_drops = DROPS
+    rows = _Placer(paper, tightest).place(events)
+    view_height = paper.bottom - paper.top
+    for drop in steeper_drops if rows.height < view_height else ():
+        steeper_rows = _Placer(paper, drop).place(events)
+        if steeper_rows.height > view_height:
+            break
+        rows = steeper_rows
+    return rows
 
 
 def format_time(time_us: int) -> str:
@@ -137,7 +139,7 @@ class _Placer:
                 continue
             if event.time_us != time_us:
                 time_us = event.time_us
-                self._begin_moment()
+                self._begin_moment(event)
             y = self._place_event(event)
             self._lowest = max(self._lowest, y)
             self._depth = max(self._depth, y + CELL_HEIGHT / 2)
@@ -148,8 +150,10 @@ class _Placer:
         self._move_crossed_labels()
         return Rows([*self._marks, *_label_times(timed_rows)], depths, self._depth)
 
-    def _begin_moment(self) -> None:
-        self._floor = self._lowest + TIME_STEP
+    def _begin_moment(self, event: Event) -> None:
+        # What no message has caused may be much later, so it needs room for a time of its own.
+        is_spontaneous = bool(self._lowest) and not event.is_end
+        self._floor = self._lowest + (LINE_HEIGHT if is_spontaneous else TIME_STEP)
         self._room.keep_near(Box(0, self._floor - LOOK_BACK, self._paper.right, NEVER))
         self._broadcasts.clear()
         self._arrival_ys.clear()

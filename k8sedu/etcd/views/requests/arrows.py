@@ -12,7 +12,7 @@ from dataclasses import replace
 from k8sedu.etcd.views.requests import wording
 from k8sedu.etcd.views.requests.description import spell_reply
 from k8sedu.etcd.views.requests.history import Exchange
-from k8sedu.etcd.views.requests.lanes import ICON, SPREAD, THICK, THIN, TICK
+from k8sedu.etcd.views.requests.lanes import ICON, OUTAGE, SPREAD, THICK, THIN, TICK
 from k8sedu.etcd.views.requests.layout import Lane, Sheet
 from k8sedu.language import Words
 from k8sedu.raft.views.messages.flights import Flight
@@ -47,7 +47,9 @@ def draw_arrows(
         if unread == list(exchange.replies):
             yield from _draw_instant(axis, answer, exchange.end_us)
         for flight in (flight for flight in exchange.replies if flight not in unread):
-            yield from _draw_flight(axis, answer, flight)
+            # A reply to a paused client ends at the edge of the pause's bar.
+            tip_y = lane.y + lane.inward * OUTAGE / 2 if flight.end_us < exchange.end_us else lane.y
+            yield from _draw_flight(axis, replace(answer, y2=tip_y), flight)
     for flight in unread:
         arrow = replace(reply, id=f"{reply.id}/{flight.number}", stroke="grey", label=UNREAD)
         yield from _draw_flight(axis, arrow, flight)

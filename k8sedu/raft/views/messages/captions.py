@@ -16,8 +16,8 @@ from k8sedu.stage.sequence.placement import format_time
 
 TITLE = Words("Who sends what to whom", "谁给谁发了什么")
 READING = Words(
-    "Time runs downward. Rows follow the order of events, not the time between them.",
-    "时间自上而下。各行按事件的先后排列，行距不代表时间长短。",
+    "Time runs downward, but not to scale.",
+    "时间自上而下，但不按比例。",
 )
 QUOTE_WIDTH = 200
 MAX_NAMED_RECEIVERS = 2
@@ -57,6 +57,8 @@ def narrate(traffic: Traffic, beats: Sequence[Beat], turn: int) -> Caption:
         *(beat for beat in beats if beat.kind == "violation"),
         *(beat for beat in reversed(replies) if _is_surprise(traffic, beat)),
         *replies[-1:],
+        *_list_repairs(beats)[-1:],
+        *(beat for beat in reversed(beats) if _has_outcome(beat)),
     ]
     if results:
         return _narrate_beat(traffic, results[0])
@@ -82,6 +84,27 @@ def rate_beat(beat: Beat) -> tuple[Role, str]:
         return "line", "drop"
     is_refusal = beat.ended is not None and beat.ended.is_refusal
     return "detail", f"{beat.kind} {is_refusal} {'commit' in kinds}"
+
+
+def _list_repairs(beats: Sequence[Beat]) -> list[Beat]:
+    """Return the steps in which a follower's acceptance follows its rejection."""
+    repairs = []
+    rejecting: set[str] = set()
+    for beat in beats:
+        reply = beat.ended
+        if reply is None or reply.kind != "append_entries_reply" or reply.is_lost:
+            continue
+        if reply.is_refusal:
+            rejecting.add(reply.sender)
+        elif reply.sender in rejecting:
+            rejecting.remove(reply.sender)
+            repairs.append(beat)
+    return repairs
+
+
+def _has_outcome(beat: Beat) -> bool:
+    signs = (event for event in beat.happenings if isinstance(event.mark, Sign))
+    return any(event.step.kind in ("commit", "become_leader") for event in signs)
 
 
 def _is_surprise(traffic: Traffic, beat: Beat) -> bool:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 
-from k8sedu.language import Words, say
+from k8sedu.language import Words
 from k8sedu.raft.frames import GroupFrame
 from k8sedu.raft.views.words import ROLE_NAMES, STATUS_WORDS
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
-from k8sedu.stage.sequence.marks import Arrow, Banner, Mark, Sign, State
+from k8sedu.stage.sequence.marks import Arrow, Banner, Mark, Phase, State, Time
 
 FATES = {
     "arrived": Words("arrived", "已到达"),
@@ -37,18 +38,20 @@ def describe_diagram(
     """Yield the lifelines, the marks from top to bottom, and the count of hidden messages."""
     for name in lanes:
         yield StateRow(name, (Fact(name_state(frame, name)),), "lifelines")
-    for mark in marks:
-        if isinstance(mark, Arrow):
-            yield StateRow(mark.tooltip, (Fact(FATES[mark.fate]),), _find_part(mark.id))
-        elif isinstance(mark, State):
-            yield StateRow(mark.lane, (Fact(mark.tooltip),), _find_part(mark.id))
-        elif isinstance(mark, Sign):
-            yield StateRow(mark.lane, (Fact(mark.words),), _find_part(mark.id))
-        elif isinstance(mark, Banner):
-            yield StateRow(mark.words, (), _find_part(mark.id))
+    yield from filter(None, map(_describe_mark, marks))
     if hidden.en:
-        yield StateRow(say("Not drawn", "未画出"), (Fact(hidden),), "lifelines")
+        yield StateRow(Words("Not drawn", "未画出"), (Fact(hidden),), "lifelines")
 
 
-def _find_part(mark_id: str) -> str:
-    return mark_id.partition("/")[0]
+@lru_cache(maxsize=512)
+def _describe_mark(mark: Mark) -> StateRow | None:
+    if isinstance(mark, Phase | Time):
+        return None
+    part = mark.id.partition("/")[0]
+    if isinstance(mark, Arrow):
+        return StateRow(mark.tooltip, (Fact(FATES[mark.fate]),), part)
+    if isinstance(mark, Banner):
+        return StateRow(mark.words, (), part)
+    return StateRow(
+        mark.lane, (Fact(mark.tooltip if isinstance(mark, State) else mark.words),), part
+    )

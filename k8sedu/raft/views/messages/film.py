@@ -17,13 +17,14 @@ from k8sedu.stage.animation.lecture import defer_lecture
 from k8sedu.stage.animation.story import Point, choose_steps
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form, Staging
 from k8sedu.stage.scenes.parts import Names
-from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.stage.signatures import PageTheme, animation
 from k8sedu.trace import Trace
 from k8sedu.trace.moments import end_of
 from k8sedu.trace.view_options import takes
 
-SLIDE_CAPTION_WIDTH = 820
+MAX_SLIDE_CAPTION = 70
+SHAPES_IN_VIEW = 150
+"""How many shapes a full picture has. A notebook opens a long diagram with its key steps."""
 LEGEND = (
     Legend(Words("a message that has arrived", "已到达的消息"), icon="arrow", role="blue"),
     Legend(Words("a message in flight (dashed)", "在途消息（虚线）"), icon="arrow"),
@@ -88,7 +89,7 @@ def _arrange_film(traffic: Traffic, visible: frozenset[str], named: frozenset[st
         frame = draw(SLIDE, point.place)
         headline, sentence = narrate_turn(point.place)
         caption = say("**{h}.** {s}", "**{h}。**{s}", h=headline, s=sentence)
-        if widest(caption) > SLIDE_CAPTION_WIDTH:
+        if len(caption.en) > MAX_SLIDE_CAPTION:
             caption = say("**{h}.**", "**{h}。**", h=headline)
         caption = point._replace(caption=caption).full_caption
         return frame._replace(scene=replace(frame.scene, title="", caption=caption))
@@ -97,8 +98,10 @@ def _arrange_film(traffic: Traffic, visible: frozenset[str], named: frozenset[st
     arrange = partial(_arrange_film, traffic)
     return Document(
         title=TITLE,
-        frames=FramesOnDemand(times_us, partial(draw, PAGE), redraw, arrange=arrange),
-        phone=FramesOnDemand(times_us, partial(draw, PHONE)),
+        frames=FramesOnDemand(
+            times_us, partial(draw, PAGE), redraw, objects=SHAPES_IN_VIEW, arrange=arrange
+        ),
+        phone=FramesOnDemand(times_us, partial(draw, PHONE), objects=SHAPES_IN_VIEW),
         lecture=defer_lecture(TITLE, len(story), lambda: list(map(draw_slide, story))),
         marks=tuple(
             Mark(happening.step.time_us, "bolt", happening.headline)

@@ -12,7 +12,7 @@ from the step that handles it.
 from __future__ import annotations
 
 import json
-from collections.abc import Container
+from collections.abc import Collection
 from typing import Any, NamedTuple, cast
 
 from k8sedu.raft.algorithm.messages import Message, read_line
@@ -58,7 +58,7 @@ class Flight(NamedTuple):
 
 
 def list_flights(
-    trace: Trace, *, start_us: int = 0, end_us: int | None = None, kinds: Container[str] = ()
+    trace: Trace, *, start_us: int = 0, end_us: int | None = None, kinds: Collection[str] = ()
 ) -> list[Flight]:
     """Return the messages that were in flight between two times, in the order of sending; with
     `kinds`, only those of these kinds. O(steps × messages in flight).
@@ -100,7 +100,7 @@ def _read_steps(trace: Trace) -> tuple[dict[int, tuple[MessageFrame, int]], dict
         if number is None or not step.kind.startswith(END_KINDS):
             continue
         end_steps.setdefault(number, step)
-        if number not in messages and "passed" not in frame:
+        if number not in messages and "passed" not in step.expect_frame():
             messages[number] = _rebuild_message(trace[step.index - 1], step), step.index - 1
     return messages, end_steps
 

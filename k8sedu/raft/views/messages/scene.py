@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
+from functools import lru_cache, partial
 from itertools import accumulate
 
 from k8sedu.language import Words, join_with_commas, plural, say
@@ -22,9 +23,8 @@ from k8sedu.stage.scenes.forms import Form
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Label, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
-from k8sedu.stage.sequence.drawing import draw_marks, is_in_view
-from k8sedu.stage.sequence.label_room import CLAUSE_SEPARATOR
-from k8sedu.stage.sequence.marks import Arrow, Mark, Paper, Phase, State
+from k8sedu.stage.sequence.drawing import View, is_in_view
+from k8sedu.stage.sequence.marks import Activity, Arrow, Mark, Paper, Phase, State
 from k8sedu.stage.sequence.placement import Event, Rows, fit_rows
 
 CLOCK_WIDTH = 62.0
@@ -34,7 +34,7 @@ MAX_HEIGHTS = {"page": 540.0, "phone": 570.0}
 """A picture grows to this height before its rows scroll. A slide does not grow."""
 MAX_GAP = 380.0
 MIN_HEIGHT = 220.0
-SECTION_TURNS = 60
+SECTION_TURNS = 64
 LEAD_TURNS = 40
 SCROLL_SHARE = 0.25
 """The rows scroll by this share of the view at once, so that they stand still in between."""
@@ -58,6 +58,9 @@ class Sheet:
             height = min(max(round(needed), MIN_HEIGHT), height)
             self._paper = self._paper._replace(bottom=height - FOOTER_HEIGHT)
         self._form = form._replace(height=height)
+        self._look_at = lru_cache(maxsize=2)(partial(View, self._paper))
+        room = _measure_lane_width(len(traffic.lanes), form.width) - 8
+        self._labels = label_names(traffic.lanes, room, weight=600)
         self._routine_us: list[int] = []
         self._other_us: list[int] = []
         """When each message without an arrow is sent."""
@@ -73,10 +76,10 @@ class Sheet:
         """Return the picture of a step."""
         rows = self._place_section(turn // SECTION_TURNS)
         scroll = self._find_scroll(rows, turn)
-        marks = [mark for mark in _list_marks(rows, turn) if is_in_view(mark, scroll=scroll)]
+        marks = list(_list_marks(rows, turn, scroll))
         hidden = self._count_hidden(turn, sum(isinstance(mark, Arrow) for mark in marks))
         frame = self._find_frame(turn)
-        shapes = [*self._draw_names(frame), *draw_marks(marks, self._paper, scroll=scroll)]
+        shapes = [*self._draw_names(frame), *self._look_at(scroll).draw(marks)]
         if hidden.en:
             position = self._form.width - 2, self._form.height - FOOTER_HEIGHT / 2 + 1
             shapes.append(Label("hidden", *position, hidden, anchor="end", fill="muted"))
@@ -128,13 +131,13 @@ class Sheet:
         ended = {beat.ended.number for beat in earlier if beat.ended and beat.time_us == time_us}
         for flight in (flight for beat in earlier for flight in beat.sent):
             if flight.end_us >= time_us and flight.number not in ended and self._has_arrow(flight):
-                yield Event(0, flight.sent_us, self._make_arrow(flight))
+                yield Event(0, flight.sent_us, self._traffic.make_arrow(flight))
 
     def _list_events(self, turn: int) -> Iterator[Event]:
         """Yield a beat from its cause to its effects: arrival, signs, states, sending."""
         beat = self._beats[turn]
         if beat.ended and self._has_arrow(beat.ended):
-            yield Event(turn, beat.time_us, self._make_arrow(beat.ended), is_end=True)
+            yield Event(turn, beat.time_us, self._traffic.make_arrow(beat.ended), is_end=True)
         phases = [event.mark for event in beat.happenings if isinstance(event.mark, Phase)]
         marks = [event.mark for event in beat.happenings if event.part in self._parts]
         marks.sort(key=lambda mark: isinstance(mark, State))
@@ -142,7 +145,7 @@ class Sheet:
         waits = [phase for phase in phases if phase.activity == "waiting" and turn]
         marks = [*marks, *phases] if turn else [*phases, *marks]
         arrows = [
-            Event(turn, flight.sent_us, self._make_arrow(flight))
+            Event(turn, flight.sent_us, self._traffic.make_arrow(flight))
             for flight in beat.sent
             if self._has_arrow(flight)
         ]
@@ -153,19 +156,6 @@ class Sheet:
                 yield Event(turn, time_us, mark, is_timed=turn > 0)
         yield from arrows
         yield from (Event(turn, beat.time_us, phase) for phase in waits)
-
-    def _make_arrow(self, flight: Flight) -> Arrow:
-        content = self._traffic.word_message(flight)
-        text = join_with_commas(content.clauses, CLAUSE_SEPARATOR)
-        return Arrow(
-            f"{self._traffic.parts[flight.number]}/{flight.number}",
-            flight.sender,
-            flight.receiver,
-            content.role,
-            say("{s} → {r}: {t}", "{s} → {r}：{t}", s=flight.sender, r=flight.receiver, t=text),
-            fate="lost" if flight.is_lost else "arrived",
-            clauses=content.clauses,
-        )
 
     def _count_hidden(self, turn: int, drawn_count: int) -> Words:
         """Count each message that has been sent by a step, and has no arrow in view."""
@@ -187,31 +177,37 @@ class Sheet:
         return say("{c} hidden", "已隐藏 {c}", c=join_with_commas(texts))
 
     def _draw_names(self, frame: GroupFrame) -> Iterator[Shape]:
-        """A server is a box, filled while it leads, and a client a pill."""
         lanes = self._paper.lanes
         room = _measure_lane_width(len(lanes), self._form.width) - 4
-        names = label_names(lanes, room - 4, weight=600)
         for name, x in lanes.items():
-            is_server = name in frame["nodes"]
-            text: str | Words = names[name]
-            with_role = say("{n}, {r}", "{n}，{r}", n=text, r=name_state(frame, name))
-            if is_server and widest(with_role, weight=600) <= room - 4:
-                text = with_role
-            activity = read_activity(frame, name)
-            is_leader = activity == "leading"
-            width = min(max(widest(text, weight=600) + 8, 36), room)
-            yield Rect(
-                f"lane/{name}/box",
-                *(x - width / 2, 1, width, HEADER_HEIGHT),
-                r=5 if is_server else HEADER_HEIGHT / 2,
-                fill="blue" if is_leader else "card",
-                stroke={"leading": "blue", "down": "bad"}.get(activity, "muted"),
-                width=1,
-                dashed=activity == "down",
+            role = name_state(frame, name) if name in frame["nodes"] else None
+            yield from _draw_name(
+                name, self._labels[name], role, read_activity(frame, name), (x, room)
             )
-            ink = "on:blue" if is_leader else "ink"
-            y = 1 + HEADER_HEIGHT / 2
-            yield Label(f"lane/{name}/name", x, y, text, weight=600, fill=ink, label=name)
+
+
+@lru_cache(maxsize=256)
+def _draw_name(
+    name: str, label: str, role: Words | None, activity: Activity, place: tuple[float, float]
+) -> tuple[Shape, Shape]:
+    """A server is a box with its role, filled while it leads. A client is a pill without a role."""
+    x, room = place
+    with_role = say("{n}, {r}", "{n}，{r}", n=label, r=role)
+    text = with_role if role and widest(with_role, weight=600) <= room - 4 else label
+    is_leader = activity == "leading"
+    width = min(max(widest(text, weight=600) + 8, 36), room)
+    box = Rect(
+        f"lane/{name}/box",
+        *(x - width / 2, 1, width, HEADER_HEIGHT),
+        r=5 if role else HEADER_HEIGHT / 2,
+        fill="blue" if is_leader else "card",
+        stroke={"leading": "blue", "down": "bad"}.get(activity, "muted"),
+        width=1,
+        dashed=activity == "down",
+    )
+    ink = "on:blue" if is_leader else "ink"
+    y = 1 + HEADER_HEIGHT / 2
+    return box, Label(f"lane/{name}/name", x, y, text, weight=600, fill=ink, label=name)
 
 
 def _measure_lane_width(count: int, paper_width: float) -> float:
@@ -236,14 +232,14 @@ def _choose_paper(traffic: Traffic, width: float, height: float) -> Paper:
     return Paper(lanes, CLOCK_WIDTH, width - 1, HEADER_HEIGHT + 1, height - FOOTER_HEIGHT)
 
 
-def _list_marks(rows: Rows, turn: int) -> Iterator[Mark]:
-    """Yield the marks as they are in a turn."""
+def _list_marks(rows: Rows, turn: int, scroll: float) -> Iterator[Mark]:
+    """Yield the marks in view, as they are in a turn."""
     for mark, first_turn, end_turn in rows.marks:
         if first_turn > turn:
             continue
-        if not isinstance(mark, Arrow) or end_turn < turn:
-            yield mark
-        elif end_turn == turn:
-            yield mark._replace(is_current=True)
-        else:
+        if end_turn > turn and isinstance(mark, Arrow):
             yield mark._replace(fate="in flight")
+        elif end_turn == turn and isinstance(mark, Arrow):
+            yield mark._replace(is_current=True)
+        elif is_in_view(mark, scroll=scroll):
+            yield mark

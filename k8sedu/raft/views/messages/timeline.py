@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from operator import attrgetter, itemgetter
 
 from k8sedu.errors import K8sEduError
+from k8sedu.language import join_with_commas, say
 from k8sedu.loading.suggestions import expected
 from k8sedu.raft.frames import frame_of
 from k8sedu.raft.views.messages.flights import Flight
@@ -21,7 +22,8 @@ from k8sedu.raft.views.messages.routine import ROUTINE, assign_parts
 from k8sedu.raft.views.messages.wording import Content, Wording, word_commit_notice
 from k8sedu.stage.scenes.forms import Period
 from k8sedu.stage.scenes.parts import Names, split_names
-from k8sedu.stage.sequence.marks import Banner, Phase
+from k8sedu.stage.sequence.label_room import CLAUSE_SEPARATOR
+from k8sedu.stage.sequence.marks import Arrow, Banner, Phase
 
 MAX_LIFELINES = 12
 """Further clients get no lifeline unless `only` names them. Their messages are counted."""
@@ -73,6 +75,7 @@ class Traffic:
         self.first_step = trace[first - 1]
         self.happenings = list_happenings(wording, self.first_step, trace[first:last])
         self.lanes = self._choose_lanes(only)
+        self._arrows: dict[int, Arrow] = {}
         self._contents: dict[int, Content] = {}
 
     def choose_parts(self, visible: Iterable[str], named: Iterable[str]) -> frozenset[str]:
@@ -149,6 +152,22 @@ class Traffic:
                 else self.wording.word_message(flight)
             )
         return self._contents[flight.number]
+
+    def make_arrow(self, flight: Flight) -> Arrow:
+        """Return the mark of a message, as it is once the message has ended."""
+        if flight.number not in self._arrows:
+            content = self.word_message(flight)
+            text = join_with_commas(content.clauses, CLAUSE_SEPARATOR)
+            self._arrows[flight.number] = Arrow(
+                f"{self.parts[flight.number]}/{flight.number}",
+                flight.sender,
+                flight.receiver,
+                content.role,
+                say("{s} → {r}: {t}", "{s} → {r}：{t}", s=flight.sender, r=flight.receiver, t=text),
+                fate="lost" if flight.is_lost else "arrived",
+                clauses=content.clauses,
+            )
+        return self._arrows[flight.number]
 
     def _choose_lanes(self, only: Names | None) -> list[str]:
         """Return the servers, with half of the clients that take part on each side."""

@@ -1,0 +1,98 @@
+"""The five diagrams of the manual say what happens, and the options choose what is shown."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from pathlib import Path
+
+import pytest
+from support.picture_laws import broken, said
+
+from k8sedu import Say, raft
+from k8sedu.raft.views.messages.timeline import LifelineError
+
+GUIDE = Path(__file__).parents[4] / "docs" / "guides" / "messages.md"
+LABELS = {
+    "A replicated write": [
+        "put a 2",
+        "append 3: put a 2",
+        "prev 2, term 1",
+        "ok, up to 3",
+        "committed 3 (2 of 3)",
+        "OK, revision 3",
+        "a = 2",
+    ],
+    "A stale read": ["get a · serializable", "a = 1 · stale", "a = 2"],
+    "A ReadIndex read": ["ReadIndex?", "heartbeat for read", "read index 2", "a = 1"],
+    "A log repair": ["prev 3, term 2", "reject 3", "append 2–4 · prev 1, term 1", "ok, up to 4"],
+    "A retry after a lost reply": ["OK, revision 2", "put a 1 · retry", "OK, revision 3"],
+}
+
+
+@cache
+def run_example(heading):
+    """Return the run of the example below a heading, and the film that its last line shows."""
+    code = re.search(rf"## {heading}\n.*?```python\n(.*?)```", GUIDE.read_text("utf-8"), re.DOTALL)[
+        1
+    ]
+    assert code.count("\n") <= 15
+    *lines, last_line = code.splitlines()
+    variables = {}
+    exec("\n".join(lines), variables)
+    return variables["run"], eval(last_line, variables).film
+
+
+@pytest.mark.parametrize("heading", LABELS)
+def test_an_example_fits_one_slide_with_all_its_contents(heading):
+    """Nothing has scrolled out of view by its last slide."""
+    _, film = run_example(heading)
+    text = "\n".join(said(film.lecture.frames[-1]).values())
+    assert [label for label in LABELS[heading] if label not in text] == []
+    assert "earlier" not in text
+    assert broken(film) == []
+
+
+def test_the_last_step_recalls_a_stale_read():
+    """Its sentence names the member and the revision."""
+    scene = run_example("A stale read")[1].frames[-1].scene
+    assert scene.title.en == "c2’s read is stale: a = 1"
+    assert scene.caption.en == "n3 answers from its own store, which is still at revision 2."
+
+
+def test_routine_heartbeats_appear_only_if_they_are_named():
+    """Otherwise they are counted."""
+    run = raft.simulate("at 0 timeout n1", size=3, delay_ms=5, duration="120ms")
+    usual = said(run.play("messages", start=60).film.frames[-1])
+    named = said(run.play("messages", start=60, parts="all, heartbeats").film.frames[-1])
+    assert usual["hidden"] == "4 heartbeats hidden"
+    assert "hidden" not in named
+    assert "heartbeat, term 1" in named.values()
+
+
+def test_only_orders_the_lifelines_and_rejects_an_unknown_name():
+    """The error lists the names."""
+    run, _ = run_example("A stale read")
+    scene = run.play("messages", only="c2, n3").film.frames[-1].scene
+    assert scene.find("lane/c2/name").x < scene.find("lane/n3/name").x
+    with pytest.raises(LifelineError, match=r"'n7'.*n1, n2, n3, c1, c2"):
+        run.play("messages", only="n7")
+
+
+def test_a_still_shows_nothing_after_its_moment():
+    """The reply is not sent yet."""
+    run, _ = run_example("A replicated write")
+    texts = [text.get_text() for text in run.plot("messages", start="2s", at="2.02s").texts]
+    assert "ok, up to 3" in texts
+    assert "OK, revision 3" not in texts
+
+
+def test_a_walkthrough_adds_parts_and_counts_the_others():
+    """The messages of a part that is not shown yet take no rows."""
+    run, _ = run_example("A replicated write")
+    sentences = [Say("A write.", at="client_reply", show="replies"), Say("How.", show="appends")]
+    film = run.walkthrough(sentences, view="messages", start="2s", end="2.2s").film
+    first, second = (said(frame) for frame in film.frames if frame.is_key)
+    assert "7 other messages" in first["hidden"]
+    assert "5 other messages" in second["hidden"]
+    assert any("append 3" in text for text in second.values())
