@@ -71,11 +71,13 @@ def built(browser: Any, tmp_path_factory: pytest.TempPathFactory) -> tuple[Path,
 
 
 def test_no_slide_is_too_full_and_no_label_too_small(built: tuple[Path, list[str]]) -> None:
+    """The build has no remark on the deck, its PDF or its PPTX."""
     assert built[1] == []
 
 
 @pytest.mark.needs("poppler")
 def test_a_page_has_the_rule_and_its_picture(built: tuple[Path, list[str]]) -> None:
+    """Each page of the PDF has words of both columns."""
     cards, trees, election, _ = pdf_texts(built[0] / "d.pdf")
     assert all(word in cards for word in ("Usage", "roomy"))
     assert all(word in trees for word in ("Conflicting", "pizza"))
@@ -85,6 +87,7 @@ def test_a_page_has_the_rule_and_its_picture(built: tuple[Path, list[str]]) -> N
 def test_the_deck_has_a_legible_chart_and_styled_captions(
     built: tuple[Path, list[str]], watch: Any
 ) -> None:
+    """A chart's letters have 14 pt, and the player shows italics and code."""
     page = watch(width=1280, height=720, offline=True).page
     page.goto((built[0] / "d.html").as_uri() + "?print-pdf")
     page.wait_for_selector(".pdf-page", state="attached")
@@ -94,6 +97,7 @@ def test_the_deck_has_a_legible_chart_and_styled_captions(
 
 
 def test_texts_do_not_overlap_in_powerpoint(built: tuple[Path, list[str]]) -> None:
+    """Each item of a list in a row has a text box of its own."""
     pptx = pytest.importorskip("pptx")
     for slide in pptx.Presentation(built[0] / "d.pptx").slides:
         texts = [shape for shape in slide.shapes if shape.name.startswith("!!text")]

@@ -52,6 +52,7 @@ def expect_state(page: Any, state: str) -> None:
 
 
 def test_a_clicker_goes_through_players_and_fragments_in_order(watch: Any, tmp_path: Path) -> None:
+    """Forward and backward, each click takes one step, in the order of the slide."""
     fragment = '<p class="fragment">Then</p>'
     slide = f"{fragment}{write_output('a', 'b')}{fragment}{write_output('x', 'y')}"
     page = open_talk(watch, tmp_path, slide, players=2)
@@ -63,6 +64,7 @@ def test_a_clicker_goes_through_players_and_fragments_in_order(watch: Any, tmp_p
 
 
 def test_the_clicker_continues_where_the_player_was_left(watch: Any, tmp_path: Path) -> None:
+    """A step with the player's own controls counts, and the focus does not trap the clicker."""
     page = open_talk(watch, tmp_path, write_output("a", "b", "c"))
     page.locator(".player").focus()
     page.evaluate(f"{PLAYERS}[0].advance()")

@@ -68,7 +68,7 @@ def draw_hatch(pattern: Outline, area: Outline, clip: Bbox, tile_size: float) ->
     tile = _list_segments(Affine2D().scale(tile_size).transform_path(pattern), tile_size)
     columns = range(math.floor(bounds.x0 / tile_size), math.ceil(bounds.x1 / tile_size))
     rows = range(math.floor(bounds.y0 / tile_size), math.ceil(bounds.y1 / tile_size))
-    edges = np.array([edge for border in borders for edge in pairwise(border)])
+    edges = np.array([edge for border in borders for edge in pairwise(np.asarray(border))])
     points = []
     for corner in ((column * tile_size, row * tile_size) for column in columns for row in rows):
         segments = tile + corner

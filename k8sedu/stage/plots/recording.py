@@ -13,6 +13,7 @@ from contextlib import ExitStack
 from dataclasses import replace
 from typing import Any
 
+import numpy as np
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.backend_bases import GraphicsContextBase, RendererBase
@@ -128,9 +129,9 @@ class _Recorder(RendererBase):
         self._width = float(figure.bbox.width)
         self._height = float(figure.bbox.height)
         self._theme = theme_on(figure.get_facecolor())
-        backgrounds = (to_hex(area.get_facecolor()) for area in (figure, *figure.axes))
+        backgrounds = (figure.get_facecolor(), *(ax.get_facecolor() for ax in figure.axes))
         self._has_background = any(
-            choose_role(color, self._theme) != "paper" for color in backgrounds
+            choose_role(to_hex(color), self._theme) != "paper" for color in backgrounds
         )
         self._groups: list[str] = []
         self._series_numbers: dict[str, int] = {}
@@ -190,7 +191,7 @@ class _Recorder(RendererBase):
         if not (gc.get_linewidth() and opacity):
             return {}
         _, pattern = gc.get_dashes()
-        lengths = [] if pattern is None else list(map(self.points_to_pixels, pattern))
+        lengths = [] if pattern is None else self.points_to_pixels(np.asarray(pattern))
         return {
             "stroke": choose_role(to_hex(gc.get_rgb()), self._theme),
             "width": float(self.points_to_pixels(gc.get_linewidth())),

@@ -41,7 +41,7 @@ ICON_BOX = 16
 ICON_STROKE = 1.8
 """The width of an icon's lines, in a box of `ICON_BOX`."""
 HALO = 4
-USUAL_DASHES = ((4, 3), (7, 5))
+USUAL_DASHES: tuple[tuple[float, ...], ...] = ((4, 3), (7, 5))
 """The dash and the gap of a thin line, and of a thick one."""
 BASELINE = 0.35
 """How far the baseline is below the middle of a line of text, as a share of the font size."""

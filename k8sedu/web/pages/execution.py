@@ -24,7 +24,7 @@ from typing import Any
 from k8sedu.course.lesson_cells import prepare_for_publishing
 from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.markup.notebook import Notebook, NotebookError, notebook_from_json
-from k8sedu.web.pages.kernelspec import FOLDER_LAST, make_manager_class
+from k8sedu.web.pages.kernelspec import FOLDER_LAST
 from k8sedu.web.pages.notebook import read
 
 CELL_TIMEOUT_S = 300
@@ -128,12 +128,12 @@ def execute(
         timeout=CELL_TIMEOUT_S,
         startup_timeout=CELL_TIMEOUT_S,
         kernel_name="python3",
-        kernel_manager_class=make_manager_class(),
         # The kernel's advice about transports does not help a lecturer.
         extra_arguments=[*FOLDER_LAST, "--log-level=CRITICAL"],
         resources={"metadata": {"path": str(path.absolute().parent)}},
         on_cell_complete=report_cell,
     )
+    _ignore_installed_kernels(client)
     _keep_widget_outputs_local(client)
     with warnings.catch_warnings():
         # On Windows, pyzmq reports that it has started a thread, which works well.
@@ -144,6 +144,15 @@ def execute(
         # Otherwise, a cell that the run skipped would be reported as not yet run.
         cell.pop("execution_count", None)
     return prepare_for_publishing(notebook_from_json(notebook, original.path))
+
+
+def _ignore_installed_kernels(client: Any) -> None:
+    """Make python3 mean this Python, which is Jupyter's fallback if it finds no such kernel.
+
+    Where Jupyter prefers the user's kernels, as in conda's base environment, the name can stand for
+    another Python, or for one that no longer exists.
+    """
+    client.create_kernel_manager().kernel_spec_manager.kernel_dirs = []
 
 
 def _keep_widget_outputs_local(client: Any) -> None:

@@ -9,9 +9,6 @@ from __future__ import annotations
 
 import sys
 from pathlib import Path
-from typing import Any
-
-LAUNCH_COMMAND = (sys.executable, "-P", "-m", "ipykernel_launcher", "-f", "{connection_file}")
 
 FOLDER_LAST = [
     "--InteractiveShellApp.ignore_cwd=True",
@@ -30,32 +27,20 @@ RESUME_ARGUMENT = (
 """
 
 
-def make_manager_class() -> type[Any]:
-    """Return a kernel manager that always starts this Python.
-
-    Jupyter would look up the name python3. Where it prefers the user's kernels, as in conda's base
-    environment, that can be another Python, or one that no longer exists.
-    """
-    from jupyter_client.kernelspec import KernelSpec
-    from jupyter_client.manager import AsyncKernelManager
-
-    class OwnKernelManager(AsyncKernelManager):
-        """Ignores the installed kernels."""
-
-        @property
-        def kernel_spec(self) -> KernelSpec:
-            """The kernel of this Python."""
-            return KernelSpec(argv=list(LAUNCH_COMMAND), language="python")
-
-    return OwnKernelManager
-
-
 def write(folder: Path) -> None:
     """Write a kernel called python3 for this Python into a folder for `JUPYTER_PATH`. It takes
     precedence over other kernels of that name.
     """
     from ipykernel.kernelspec import write_kernel_spec
 
-    command = [*LAUNCH_COMMAND, *FOLDER_LAST]
+    command = [
+        sys.executable,
+        "-P",
+        "-m",
+        "ipykernel_launcher",
+        "-f",
+        "{connection_file}",
+        *FOLDER_LAST,
+    ]
     (folder / "kernels").mkdir()
     write_kernel_spec(folder / "kernels" / "python3", overrides={"argv": command})

@@ -34,15 +34,18 @@ def walk_through_lines():
 
 @given(COLORS, st.sampled_from(["light", "dark"]))
 def test_a_color_is_exact_in_the_charts_own_theme(color, theme):
+    """No color is replaced with a similar one."""
     assert colour(choose_role(color, theme), theme) == color
 
 
 @pytest.mark.parametrize("color", ["#000000", "#222222", "#000080", "#440154"])
 def test_a_dark_color_is_visible_on_dark_paper(color):
+    """A dark line gets a contrast of 3:1 in the dark theme."""
     assert contrast(colour(choose_role(color, "light"), "dark"), PAPER["dark"]["paper"]) >= 3
 
 
 def test_each_line_style_has_its_own_dashes_after_the_way_to_a_browser():
+    """Colors and dashes survive encoding and decoding."""
     shapes = decode(encode(walk_through_lines().film)).frames[0].scene.shapes
     curves = [shape for shape in shapes if shape.id.endswith("/curve")]
     assert {curve.stroke for curve in curves} == {"#66C2A5"}
@@ -50,6 +53,7 @@ def test_each_line_style_has_its_own_dashes_after_the_way_to_a_browser():
 
 
 def test_exports_have_each_pattern(tmp_path):
+    """PowerPoint, a still and an animated SVG have four patterns for four dashed lines."""
     pptx = pytest.importorskip("pptx")
     player = walk_through_lines()
     slide = pptx.Presentation(player.save(tmp_path / "chart.pptx")).slides[0]
@@ -59,6 +63,8 @@ def test_exports_have_each_pattern(tmp_path):
 
 
 def test_bars_that_differ_only_in_style_look_different(tmp_path):
+    """Similar colors and different hatches give different pixels."""
+
     def draw_bar(**style):
         ax = Figure(figsize=(3, 2)).add_subplot()
         ax.bar(0, 1, **{"color": "#66c2a5", "edgecolor": "k"} | style)
@@ -72,6 +78,7 @@ def test_bars_that_differ_only_in_style_look_different(tmp_path):
 
 @pytest.mark.parametrize("hatch", ["/", "xx", "+", "o"])
 def test_a_hatch_stays_within_its_area(hatch):
+    """Every line of a hatch is inside its area, even a concave one."""
     area = Outline([(10, 10), (250, 30), (120, 80), (200, 220), (10, 10)], closed=True)
     lines = draw_hatch(get_path(hatch), area, Bbox.from_bounds(0, 0, 300, 300), 100)
     middles = lines.vertices.reshape(-1, 2, 2).mean(axis=1)

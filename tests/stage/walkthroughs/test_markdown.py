@@ -45,6 +45,7 @@ def player():
     )
 )
 def test_a_sentence_has_the_styles_of_a_markdown_cell(phrases):
+    """The parser agrees with the one for Markdown cells."""
     sentence = ", ".join(phrases)
     assert f"<p>{''.join(map(write_html, read(sentence)))}</p>\n" == mistune.html(sentence)
 
@@ -62,6 +63,7 @@ def test_a_sentence_has_the_styles_of_a_markdown_cell(phrases):
     ],
 )
 def test_styles_nest_and_code_is_literal(sentence, html):
+    """Styles combine, escapes and code hide signs, and Chinese needs no spaces."""
     assert "".join(map(write_html, read(sentence))) == html
 
 
@@ -73,16 +75,19 @@ def test_styles_nest_and_code_is_literal(sentence, html):
     ],
 )
 def test_a_sign_without_a_partner_stays_text(sentence):
+    """Products, globs, names and unclosed signs are not emphasis."""
     assert read(sentence) == [Span(sentence)]
 
 
 @given(st.text("*_`\\a {}", min_size=1), st.sampled_from(["", "*", "**", "`"]))
 def test_a_value_stays_text_in_the_style_around_it(value, sign):
+    """No character of a value is read as Markdown, or lost."""
     span = Span(value, is_bold=sign == "**", is_italic=sign == "*", is_code=sign == "`")
     assert read(f"{sign}{{key}}{{key}}{sign}", key=value) == [span._replace(text=2 * value)]
 
 
 def test_plain_texts_have_no_markers(player):
+    """The list of captions and the notes have only the words."""
     assert list(player.captions().values()) == [PLAIN]
     shapes = player.film.frames[0].scene.shapes
     assert "the leader" in [
@@ -93,6 +98,7 @@ def test_plain_texts_have_no_markers(player):
 
 
 def test_an_svg_has_the_styles(player, tmp_path):
+    """The caption has its fonts, and the alternative text has no markers."""
     player.save(tmp_path / "talk.svg")
     svg = (tmp_path / "talk.svg").read_text(encoding="utf-8")
     assert '<tspan font-style="italic">at least</tspan>' in svg
@@ -101,6 +107,7 @@ def test_an_svg_has_the_styles(player, tmp_path):
 
 
 def test_a_pdf_has_the_fonts(player, tmp_path):
+    """An italic and a monospaced font are embedded."""
     player.save(tmp_path / "talk.pdf")
     data = (tmp_path / "talk.pdf").read_bytes()
     assert b"DejaVuSans-Oblique" in data
@@ -108,6 +115,7 @@ def test_a_pdf_has_the_fonts(player, tmp_path):
 
 
 def test_powerpoint_has_the_styles(player, tmp_path):
+    """The caption's runs are italic and monospaced."""
     pptx = pytest.importorskip("pptx")
     player.save(tmp_path / "talk.pptx")
     shapes = pptx.Presentation(tmp_path / "talk.pptx").slides[0].shapes
