@@ -6,6 +6,7 @@ import pytest
 
 from k8sedu import raft
 from k8sedu.borg.cluster_state.bands import BANDS
+from k8sedu.language import using_language
 from k8sedu.slides import catalogue
 from k8sedu.web.pages.notebook import read
 from tests.pictures.test_lecture_walkthroughs import read_picture, run_lecture
@@ -100,6 +101,14 @@ def test_the_borgmaster_does_what_the_lecture_says() -> None:
     for step in outage:
         if step.index >= lost.index:
             assert sum(len(borglet.tasks) for borglet in step.frame.more.borglets.values()) == 9
+
+
+def test_the_load_spike_is_drawn_in_chinese() -> None:
+    """A chart has labels in one language only, and the walkthrough reveals one by its name."""
+    with using_language("zh"):
+        lecture = run_lecture.__wrapped__("borg_cell")
+    assert "任务被终止" not in read_picture(lecture.find_sentence("Two batch tasks"))
+    assert "任务被终止" in read_picture(lecture.find_sentence("After the spike"))
 
 
 def test_the_table_has_the_bands_of_the_model() -> None:
