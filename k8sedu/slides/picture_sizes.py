@@ -28,10 +28,12 @@ from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Group, Label, Shape
 from k8sedu.stage.scenes.text_metrics import measure_caption
-from k8sedu.stage.scenes.zoom import MAX_ZOOM_SCALE
+from k8sedu.stage.scenes.zoom import MAX_ZOOM_SCALE, measure_shapes
 
 NOTE_PREFIX = "pen/"
 """The ids of the shapes that a walkthrough writes on its picture begin with this."""
+MAX_OVERHANG = 4
+"""The estimated width of a label is usually too large by this many px."""
 CHART_SIZE = re.compile(r'viewBox="0 0 ([\d.]+) ([\d.]+)"')
 CHART_LETTERS = re.compile(r"scale\(([\d.]+) -\1\)")
 """Matplotlib draws a text at size 100, and scales it by group 1."""
@@ -105,7 +107,16 @@ def _list_scenes(film: Document, stops: Sequence[int]) -> list[Scene]:
 
 def _can_replace(narrow: Scene, wide: Scene) -> bool:
     """A phone's layout may lack the detail that a note points at, and then lacks the note."""
-    return narrow.viewport is not None and _list_notes(wide) <= _list_notes(narrow)
+    return _shows_whole_labels(narrow) and _list_notes(wide) <= _list_notes(narrow)
+
+
+def _shows_whole_labels(scene: Scene) -> bool:
+    """A column would cut off a label that is wider than a phone's paper allows."""
+    if scene.viewport is None:
+        return False
+    edges = measure_shapes(shape for shape in scene.shapes if any(_find_labels([shape])))
+    left, _, right, _ = edges or (0, 0, 0, 0)
+    return max(-left, right - scene.width) <= MAX_OVERHANG
 
 
 def _list_notes(scene: Scene) -> set[str]:
