@@ -38,7 +38,7 @@ EVIDENCE = {
         },
         "how many starts": {
             "waits 10 s": ["back-off: 10 s left", "1 restart"],
-            "six restarts": ["6 restarts", "waits 300 s", "CrashLoopBackOff"],
+            "six times": ["6 restarts", "waits 300 s", "CrashLoopBackOff"],
         },
         "when does it respond": {
             "third check fails": ["loading", "3 of 3"],

@@ -108,8 +108,9 @@ EVIDENCE = {
         "triggers a retry": ["needs 3 cores, 2 free", "not log"],
         "report is deleted": ["backoff", "not report"],
         "binds shop to n2": ["no Pod is pending"],
-        "two ahead": ["skew would be 2 − 0 = 2"],
+        "would be two ahead of zone a": ["skew would be 2 − 0 = 2"],
         "goes to a0": ["web: 0 → 1", "3.1 of 4"],
+        "four Pods stay Pending": ["skew would be 2 − 0 = 2", "not passes"],
         "two free cores": ["needs 4 cores, 2 free", "not passes"],
         "fill two nodes": ["web ×4", "no Pods", "not 2 of 4"],
         "so big fits": ["spec.nodeName: n3"],
@@ -206,7 +207,7 @@ def test_the_leases_run_out_at_the_stated_times(run: str, deadline: str) -> None
 def test_the_scheduler_draws_its_victims_and_what_does_not_fit() -> None:
     """Victims are dashed, and a request that is too large sticks out of its bar."""
     lecture = run_lecture("scheduler")
-    for words, victim in (("cron is preempted", "n4/pod/cron"), ("again", "n5/pod/mail-1")):
+    for words, victim in (("cron is preempted", "n4/pod/cron"), ("30 s again", "n5/pod/mail-1")):
         assert shown(lecture.find_sentence(words))[f"node/{victim}/box"].dashed
     shapes = shown(lecture.find_sentence("Every node fails"))
     for resource in ("cpu", "memory"):
