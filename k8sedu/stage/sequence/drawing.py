@@ -169,7 +169,9 @@ class View:
         tail_x = paper.lanes[arrow.sender]
         tip_x = paper.lanes[arrow.receiver]
         if tail_x == tip_x:
-            tail_x += LOOP_WIDTH
+            # Labels may follow right after the last of several lifelines.
+            is_last = min(paper.lanes.values()) < tail_x == max(paper.lanes.values())
+            tail_x += -LOOP_WIDTH if is_last else LOOP_WIDTH
         if arrow.fate != "arrived":
             tip_x += SHORTFALL if tip_x < tail_x else -SHORTFALL
         tail_y = max(arrow.tail_y + self._shift, paper.top)

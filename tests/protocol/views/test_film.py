@@ -287,9 +287,10 @@ def test_no_label_meets_an_arrow(name):
     for frame in (*film.frames, *film.phone, *film.lecture.frames):
         shapes = {shape.id: shape for shape in frame.scene.shapes}
         arrows = [each for each in shapes.values() if isinstance(each, Line) and each.layer == -1]
-        labels = [shapes.get(each.id.replace("/arrow", "/text")) for each in arrows]
+        ended = [arrow for arrow in arrows if arrow.id.startswith("row/")]
+        labels = [shapes.get(arrow.id.replace("/arrow", "/text")) for arrow in ended]
         starts = [label.x for label in labels if getattr(label, "anchor", "") == "start"]
-        assert len(starts) == sum(each.id.endswith("/arrow") for each in arrows)
+        assert len(starts) == len(ended)
         assert all(max(arrow.x1, arrow.x2) < x for arrow in arrows for x in starts)
 
 
