@@ -138,8 +138,10 @@ class NodeActions:
         if not state.is_running(worker, container):
             return refuse("not_running")
         fetch = partial(fetch_on_node, state) if self._is_corrected else None
+        # People write `--` before the command, as `kubectl exec` requires.
+        words = split(command.removeprefix("-- "))
         output = state.workers.execute(
-            worker.pod.metadata.uid, container, split(command), now_ms=state.now_ms, fetch=fetch
+            worker.pod.metadata.uid, container, words, now_ms=state.now_ms, fetch=fetch
         )
         self.api.recording.defer(
             "output",

@@ -41,3 +41,8 @@ def test_earlier_defaults_have_no_network():
     """A released assignment keeps its answers."""
     with use_defaults("0.7.0"):
         assert "bad address" in read_output("curl localhost:8080")
+
+
+def test_the_separator_of_kubectl_is_no_command():
+    """`exec logs -- curl` is what a user of `kubectl exec` types."""
+    assert read_output("-- curl localhost:8080") == read_output("curl localhost:8080")
