@@ -31,11 +31,12 @@ COLOUR = re.compile(r"""((?<![\w-])fill(?:=["']|: ?)|)(#[0-9a-fA-F]{6})\b""")
 """Matches a color (group 2). Group 1 is the `fill="` or `fill: ` before it, or else empty."""
 
 LETTERS = re.compile(
-    r"""<text\b[^>]*>|<g id="text_\d+">(?P<box>\s*<g id="patch_\d+">.*?</g>)?.*?</g>\s*</g>""",
+    r"""<text\b[^>]*>|<g id="(?:text_\d+">|[^"]*">(?=\s*<!--))"""
+    r"""(?P<box>\s*<g id="patch_\d+">.*?</g>)?.*?</g>\s*</g>""",
     re.DOTALL,
 )
 """Matches a text element, and the box in the color of the paper that matplotlib may have drawn
-behind it.
+behind it. A text with an id of its own is recognized by the comment that matplotlib writes first.
 """
 
 

@@ -262,9 +262,7 @@ class ScriptLab(RunningLab):
             return None
         TaskLimits.of(self.card).check_lines(fault.kind for fault in faults)
         old = self.history.done
-        check_reach(
-            max(fault.at_us for fault in faults), old.end_us + MAX_FUTURES * self.future_us
-        )
+        check_reach(max(fault.at_us for fault in faults), old.end_us + MAX_FUTURES * self.future_us)
         first_us = min(fault.at_us for fault in faults)
         if any(has_time(str(line)) for line in script_lines(text)):
             end_us = self.choose_end_us(faults, now_us)

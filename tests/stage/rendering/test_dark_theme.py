@@ -39,6 +39,16 @@ def test_white_letters_stay_white_and_their_halo_becomes_paper() -> None:
     )
 
 
+def test_white_letters_with_an_id_stay_white() -> None:
+    """The plot of a picture names each text after its shape."""
+    figure, axes = charts.plt.subplots()
+    axes.text(0.5, 0.5, "ready", color="white", gid="lane/web/text")
+    drawing = recolor_svg(charts.svg(axes), "dark")
+    charts.plt.close(figure)
+    assert re.search(r'<!-- ready -->\s*<g style="fill: #ffffff"', drawing)
+    assert drawing.count("#ffffff") == 1
+
+
 def test_the_box_behind_letters_becomes_paper() -> None:
     """The box behind text has the colour of the background in both themes; white text in it stays
     white.
