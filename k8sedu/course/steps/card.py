@@ -49,8 +49,8 @@ WORDS = {
     "open": Words("Not yet", "还没完成"),
     "expected": Words("Right answer", "正确答案"),
     "play": Words(
-        "Use the buttons below the animation to watch this happen.",
-        "用动画下方的按钮，看看事情的经过。",
+        "Use the animation’s buttons to watch this happen.",
+        "用动画的按钮，看看事情的经过。",
     ),
     "skipped": Words("You skipped this question.", "你跳过了这道题。"),
     "asleep": Words(

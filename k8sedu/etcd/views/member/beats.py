@@ -229,13 +229,16 @@ class History:
             self._request = request._replace(request_id=detail.get("request", ""))
 
     def _link_request(self, new_rows: Sequence[Row]) -> None:
-        """Give a waiting request the index of its entry."""
+        """Give a waiting request the index of its entry, until another entry takes that index."""
         request = self._request
         if request is None or not request.request_id:
             return
         for row in new_rows:
             if read_request_id(row) == request.request_id:
                 self._request = request._replace(entry=INDEX(row))
+                return
+            if INDEX(row) == request.entry:
+                self._request = request._replace(entry=0)
 
 
 def _read_response(step: Step) -> Request:

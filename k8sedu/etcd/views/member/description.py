@@ -42,8 +42,8 @@ NOTHING = {
     "snapshot": Words("none yet", "还没有"),
 }
 REACHES = {
-    "store": Words("applied up to entry {i}", "已应用到条目 {i}"),
-    "database": Words("saved up to entry {i}", "已保存到条目 {i}"),
+    "store": Words("applied up to entry {i}", "已应用至条目 {i}"),
+    "database": Words("saved up to entry {i}", "已保存至条目 {i}"),
     "snapshot": Words("up to entry {i}", "到条目 {i}"),
 }
 OUTCOMES = {
@@ -52,9 +52,9 @@ OUTCOMES = {
     "rejected": Words("rejected", "被拒绝"),
     "unanswered": Words("no response", "没有响应"),
 }
-WIPED = Words("wiped by the crash", "已被崩溃清空")
+WIPED = Words("wiped by the crash", "崩溃后已清空")
 NOT_SAVED = Words("not saved", "未保存")
-ON_ITS_WAY = Words("on its way", "正在送达")
+ON_ITS_WAY = Words("on its way", "传输中")
 
 
 class Arrow(NamedTuple):
@@ -222,7 +222,7 @@ def _describe_peers(moment: Moment, commits: Commits, columns: Columns) -> Itera
         facts = _describe_disk(disk, moment, commits, columns)
         if name in arriving:
             count = count_entries(arriving[name])
-            facts.append(Fact(say("{e} on the way", "{e}正在送达", e=count)))
+            facts.append(Fact(say("{e} on the way", "{e}传输中", e=count)))
         if statuses[name] in STATES:
             facts.append(Fact(STATES[statuses[name]][0]))
         yield StateRow(name_wal(name), tuple(facts), "peers")

@@ -91,7 +91,7 @@ def _narrate_opening(beat: Beat, _: Commits) -> Caption:
 def _narrate_ending(beat: Beat, commits: Commits) -> Caption:
     moment = beat.moment
     names = {"n": moment.member, "i": moment.store.last_index}
-    headline = say("{n} has applied up to entry {i}", "{n} 已应用到条目 {i}", **names)
+    headline = say("{n} has applied up to entry {i}", "{n} 已应用至条目 {i}", **names)
     if moment.is_down:
         headline = say("{n} is down, and only its disk remains", "{n} 已停止，只剩下磁盘", **names)
     elif not moment.store.last_index:
@@ -289,7 +289,7 @@ def _narrate_save(beat: Beat, _: Commits) -> Caption:
         say("{n} saves {e} in its database", "{n} 把{e} 保存到数据库", **words),
         say(
             "This happens every 100 ms. A restart no longer has to replay {it}.",
-            "这每 100 毫秒进行一次。重启时不必再重放{it}。",
+            "每 100 毫秒保存一次。重启时不必再重放{it}。",
             **words,
         ),
     )

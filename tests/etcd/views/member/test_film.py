@@ -40,6 +40,15 @@ def test_the_response_follows_the_fsync(disk_ms: int) -> None:
     assert answers == ["waits"] * 5 + ["OK"] * 2
 
 
+def test_a_lost_write_points_at_no_other_entry() -> None:
+    """The client still waits when the new leader's empty entry takes the index of its write."""
+    script = f"{SALES}; at 1.01s crash n1 n2 n3; at 1.1s restart n1 n2 n3; at 1.2s timeout n2"
+    last = member_film(etcd.simulate(script, duration="1.5s", disk_ms=10)).frames[-1]
+    assert said(last)["client/pill/text"].endswith("waits")
+    assert said(last)["log/4/0"] == "(empty)"
+    assert "client/arrow" not in shown(last)
+
+
 def test_a_crash_wipes_the_memory_and_keeps_the_disk(run: Trace) -> None:
     """The entry that the database lacks then rises from the WAL, and is replayed."""
     film = member_film(run)

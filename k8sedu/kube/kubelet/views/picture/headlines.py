@@ -164,7 +164,8 @@ def _explains_pod(event: Moment, pod: Frozen) -> bool:
 def _describe_pod(history: History, moment: Moment, name: str, pod: Frozen) -> Headline:
     for container_name, container in pod.containers.items():
         if read_condition(container, moment.time_us) == "hung":
-            return _describe_lasting_hang(container_name, container)
+            label = container_name if len(history.pods) == 1 else f"{name}/{container_name}"
+            return _describe_lasting_hang(label, container)
     if pod.reason == "Evicted":
         return _describe_eviction(name, pod)
     if pod.phase in ("Succeeded", "Failed") or pod.is_ending:

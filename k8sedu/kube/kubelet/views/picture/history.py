@@ -38,7 +38,9 @@ class Stretch(NamedTuple):
     state: str
     """A key of `STATES` or of `CONDITIONS`, or "" for nothing."""
     length_s: int = 0
-    """The full length of a back-off or of a grace period."""
+    """The full length of a back-off, or the time from SIGTERM to the end of the grace period."""
+    is_remainder: bool = False
+    """Whether a part of the grace period had passed before SIGTERM, as after a preStop hook."""
 
 
 class ProbeMark(NamedTuple):
@@ -183,7 +185,9 @@ def _add_state(states: list[Stretch], time_us: int, container: Frozen | None) ->
         length_ms = container.until_ms - container.since_ms
         if states[-1].state in ("exited", "failed"):  # a back-off counts from the exit
             time_us = states[-1].time_us
-    states.append(Stretch(time_us, state, round(length_ms / 1_000)))
+    has_waited = bool(states) and states[-1].state in ("prestop", "last")
+    is_remainder = has_waited and states[-1].time_us < time_us
+    states.append(Stretch(time_us, state, round(length_ms / 1_000), is_remainder))
 
 
 def _is_new_amount(amounts: list[Amount], amount: Amount) -> bool:

@@ -28,20 +28,22 @@ from k8sedu.trace import Frozen
 NOTE_ROW = 17.0
 BAR = 18.0
 MIN_MARK_GAP = 7.0
+COUNT_GAP = 9.0  # wider than the spaces inside "1 of 3"
 WITHOUT_BAR = ("", "waiting", "exited", "failed")
 
 
 class Spots:
     """The free room in one line of text."""
 
-    def __init__(self, left: float, right: float) -> None:
+    def __init__(self, left: float, right: float, *, gap: float = 4) -> None:
+        self._gap = gap
         self._taken = [(-1e9, left), (right, 1e9)]
 
     def take(self, width: float, *choices: float) -> float | None:
         """Reserve the first free one of these left edges, and return it."""
         for x in choices:
             if all(x + width <= left or right <= x for left, right in self._taken):
-                self._taken.append((x - 4, x + width + 4))
+                self._taken.append((x - self._gap, x + width + self._gap))
                 return round(x, 1)
         return None
 
@@ -128,7 +130,9 @@ class Lanes:
             forms = [("waits {n} s", "等 {n} 秒"), ("{n} s", "{n} 秒"), ("{n}", "{n}")]
             texts = [say(*form, n=stretch.length_s) for form in forms]
         elif stretch.state == "stopping":
-            forms = [("grace period {n} s", "宽限期 {n} 秒"), ("{n} s", "{n} 秒")]
+            forms = [("grace period {n} s", "宽限期 {n} 秒"), ("≤ {n} s", "≤ {n} 秒")]
+            if stretch.is_remainder:
+                forms[0] = ("the other {n} s of the grace period", "宽限期剩下的 {n} 秒")
             texts = [say(*form, n=stretch.length_s) for form in forms]
         x = round(self.axis.x(stretch.time_us), 1)
         width = round(min(self.axis.x(end_us), self.axis.right - 1.5) - x, 1)
@@ -233,7 +237,7 @@ class Lanes:
         if misses:
             crosses = "".join(_trace_cross(x, y, 2.5) for x in misses)
             yield Path(f"{prefix}/misses", crosses, stroke="vermillion", opacity=0.5, layer=1)
-        spots = Spots(axis.left - 20, axis.right + 1)
+        spots = Spots(axis.left - 20, axis.right + 1, gap=COUNT_GAP)
         counted = [mark for mark in marks if mark.failures]
         for mark in sorted(counted, key=lambda mark: mark.failures != spec.needed):
             yield self._draw_failure(
@@ -291,7 +295,7 @@ def name_probe(kind: str, spec: Frozen) -> list[Words]:
     if "period_s" in spec:
         forms[:0] = [
             ("{kind}, every {n} s", "{kind}探针，每 {n} 秒"),
-            ("{kind} {n} s", "{kind} {n} 秒"),
+            ("{kind} {n} s", "{kind}，每 {n} 秒"),
         ]
     return [say(*form, kind=PROBE_NAMES[kind], n=spec.get("period_s", 0)) for form in forms]
 

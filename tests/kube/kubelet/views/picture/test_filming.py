@@ -107,7 +107,7 @@ def test_each_file_lasts_as_long_as_its_place():
 def test_a_termination_is_written_on_the_lane():
     """The hook's time is subtracted from the grace period."""
     run = kubelet.simulate(SHOP, "web: ignores SIGTERM", "at 10s delete shop", duration="45s")
-    expected = {"delete", "preStop", "SIGTERM", "grace period 25 s", "SIGKILL"}
+    expected = {"delete", "preStop", "SIGTERM", "the other 25 s of the grace period", "SIGKILL"}
     assert expected <= set(list_texts(look_at(run, 45), "lane/shop/web"))
     assert said(look_at(run, 33))["container/shop/web/state"] == "SIGKILL in 7 s"
 
