@@ -80,7 +80,8 @@ def test_a_frame_has_the_keys_the_leases_and_the_wal() -> None:
     assert member.kvs == (("a", "2", 2, 3, 2, 7),)
     assert dict(member.machine) == {"a": "2"}
     assert (member.leases["7"].expiry_us, member.leases["7"]["keys"]) == (9_011_000, ("a",))
-    assert dict(member.wal) == {"records": 5, "entries": 4, "snapshots": 0, "since_snapshot": 5}
+    counts = {"records": 5, "entries": 4, "snapshots": 0, "since_snapshot": 5}
+    assert dict(member.wal) == counts | {"log": member.log, "snapshot_index": 0}
 
 
 def test_a_snapshot_follows_each_count_of_entries() -> None:
@@ -88,7 +89,8 @@ def test_a_snapshot_follows_each_count_of_entries() -> None:
     run = simulate("at 10 put a 1; at 20 put a 2; at 30 put a 3; at 40 put a 4", snapshot_count=2)
     assert [step.detail["index"] for step in run.where("snapshot")] == [2, 4]
     member = run[-1].frame.nodes.n1
-    assert dict(member.wal) == {"records": 8, "entries": 5, "snapshots": 2, "since_snapshot": 1}
+    counts = {"records": 8, "entries": 5, "snapshots": 2, "since_snapshot": 1}
+    assert dict(member.wal) == counts | {"log": member.log, "snapshot_index": 4}
     assert member.database_index == 4
 
 

@@ -91,7 +91,7 @@ def _make_ticks(history: History, from_us: int) -> Iterator[tuple[int, Beat]]:
     beats = history.beats
     end_us = history.trace.duration_us
     first_us = -(-from_us // TICK_US) * TICK_US  # rounded up
-    for time_us in {*range(first_us, end_us, TICK_US), end_us}:
+    for time_us in (*range(first_us, end_us, TICK_US), end_us):
         count = bisect_right(beats, time_us, key=BY_TIME)
         if not count or not time_us:
             yield time_us, make_still(history, time_us, "start", count=count)
