@@ -319,8 +319,9 @@ def _render_picture(
         if 'role="img"' not in data and "k8sedu" not in data:
             # This is not our drawing. Its colors are unknown, so it keeps a white background.
             class_attribute = ' class="plain"'
-        elif not ('role="img"' in data and PAPER["dark"]["paper"] in data):
-            # This is our drawing, and it is not dark already.
+        elif not ('role="img"' in data and PAPER["dark"]["ink"] in data.upper()):
+            # This is our drawing, and it is not dark already. Dark paper would prove nothing,
+            # because a light drawing has letters of that color on its orange shapes.
             data = recolor_svg(data, theme)
         alt = alt or read_alternative(data) or None
         address = data_uri(data.encode(), mime)

@@ -130,3 +130,11 @@ def test_other_forms() -> None:
         for bundle in ({"text/latex": "$n$"}, {"text/markdown": "*a*"}, {"text/plain": "1"}, {})
     ]
     assert kinds == ["formula", "prose", "text", "text"]
+
+
+def test_dark_letters_do_not_make_a_drawing_dark() -> None:
+    """Letters on an orange shape have the color of dark paper, even in a light drawing."""
+    drawing = '<svg role="img"><rect fill="#FFFFFF"/><text fill="#111418">n1</text></svg>'
+    bundle = {"image/svg+xml": drawing}
+    light, dark = (render_mime_bundle(bundle, {}, theme) for theme in ("light", "dark"))
+    assert light.html != dark.html
