@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.host.progress import doing
-from k8sedu.language import localize
+from k8sedu.language import Words, localize
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.excerpts import frame_for, retitle_film
 from k8sedu.stage.animation.frame_memory import guard_memory
@@ -26,6 +26,7 @@ from k8sedu.trace.verbs import COMMON, PERIOD, ResolvedView, VerbError, find_vie
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
 
+    from k8sedu.stage.walkthroughs.sentences import Say
     from k8sedu.stage.widgets.player import Player
 
 
@@ -46,7 +47,7 @@ def walkthrough(
     run: Trace, sentences: Iterable[Any], view: str | None, options: dict[str, Any]
 ) -> Player:
     """Return the player of a walkthrough."""
-    from k8sedu.stage.walkthroughs.film import walk_through
+    from k8sedu.stage.walkthroughs.directions import MissingAxisError
     from k8sedu.stage.walkthroughs.sentences import read_sentences
 
     options = dict(options)
@@ -61,15 +62,33 @@ def walkthrough(
             else find_view(run, None, "animation")
         )
         narration = read_sentences(sentences)
-        if resolved_view.form == "chart":
-            has_moments = any(sentence.at is not None for sentence in narration)
-            film = _film_chart(run, resolved_view, options, is_growing=has_moments)
-        else:
-            film = draw_film(run, resolved_view, options)
-        start_us = round(options["start_ms"] * 1000) if "start_ms" in options else None
-        end_us = round(options["end_ms"] * 1000) if "end_ms" in options else None
-        film = walk_through(film, narration, run, title=title, start_us=start_us, end_us=end_us)
+        try:
+            film = _narrate_view(run, resolved_view, narration, options, title)
+        except MissingAxisError:
+            # A note at a time is meant for the view's chart, if its animation has no time axis.
+            if not view or not verbs_of(run.system).views[view].chart:
+                raise
+            film = _narrate_view(run, find_view(run, view, "chart"), narration, options, title)
         return _open_player(run, film)
+
+
+def _narrate_view(
+    run: Trace,
+    view: ResolvedView,
+    narration: Sequence[Say],
+    options: dict[str, Any],
+    title: str | Words,
+) -> Document:
+    from k8sedu.stage.walkthroughs.film import walk_through
+
+    if view.form == "chart":
+        has_moments = any(sentence.at is not None for sentence in narration)
+        film = _film_chart(run, view, options, is_growing=has_moments)
+    else:
+        film = draw_film(run, view, options)
+    start_us = round(options["start_ms"] * 1000) if "start_ms" in options else None
+    end_us = round(options["end_ms"] * 1000) if "end_ms" in options else None
+    return walk_through(film, narration, run, title=title, start_us=start_us, end_us=end_us)
 
 
 def _film_chart(

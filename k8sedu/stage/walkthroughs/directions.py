@@ -240,7 +240,7 @@ class Reader:
             if moment == NOW and row and not name:
                 return Target(self.read_name(row))  # without an axis, all is drawn as it is now
             if not name:
-                raise WalkthroughError(
+                raise MissingAxisError(
                     f"the note at {short(text)} needs a time axis, but the picture shows none"
                 )
         return Target(self._look_up_part(text) or self.read_name(text))
@@ -251,6 +251,10 @@ class Reader:
             return None
         shapes = self._get_first_picture().scene.shapes
         return Name(text, is_part=True) if text in self._parts.find_drawn(shapes) else None
+
+
+class MissingAxisError(WalkthroughError):
+    """A note points at a time, but the picture has no time axis."""
 
 
 class MissingNameError(WalkthroughError):

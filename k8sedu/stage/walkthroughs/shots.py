@@ -20,7 +20,13 @@ from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.scenes.forms import FULL_SLIDE, PAGE, PHONE, Form
 from k8sedu.stage.scenes.masks import Mask
 from k8sedu.stage.scenes.parts import ALL, TITLE, Parts, split_names
-from k8sedu.stage.walkthroughs.directions import MissingNameError, Note, Reader, is_part
+from k8sedu.stage.walkthroughs.directions import (
+    MissingAxisError,
+    MissingNameError,
+    Note,
+    Reader,
+    is_part,
+)
 from k8sedu.stage.walkthroughs.hiding import hide_names
 from k8sedu.stage.walkthroughs.names import Name, Picture, mentions, reads_as
 from k8sedu.stage.walkthroughs.places import Place, Playhead
@@ -91,6 +97,8 @@ def plan_shots(
 def _blame_sentence(number: int) -> Iterator[None]:
     try:
         yield
+    except MissingAxisError as error:
+        raise MissingAxisError(f"sentence {number + 1}: {error}") from None
     except K8sEduError as error:
         raise WalkthroughError(f"sentence {number + 1}: {error}") from None
 

@@ -96,3 +96,13 @@ def test_a_walkthrough_adds_parts_and_counts_the_others():
     assert "7 other messages" in first["hidden"]
     assert "5 other messages" in second["hidden"]
     assert any("append 3" in text for text in second.values())
+
+
+@pytest.mark.parametrize(("target", "has_axis"), [("n1", False), ("now", True), ("n1@100ms", True)])
+def test_a_note_at_a_time_gets_the_chart(target: str, has_axis: bool) -> None:
+    """Up to 0.7.0, every walkthrough of the messages had a time axis."""
+    run = raft.simulate("at 0 timeout n1; at 100ms x=1", size=3, duration="200ms")
+    sentences = [Say("The leader gets a write.", at="x=1", note={target: "look"})]
+    player = run.walkthrough(sentences, view="messages", start="90ms", end="130ms")
+    assert "look" in player.still()
+    assert (player.film.frames[-1].scene.axis is not None) == has_axis
