@@ -10,7 +10,9 @@ A *turn* is the number of an animation's frame.
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
+from statistics import median
 from typing import NamedTuple
 
 from k8sedu.stage.scenes.box import Box
@@ -47,6 +49,8 @@ LOOK_BACK = 4 * LINE_HEIGHT
 """How far a label can reach above the row of its moment."""
 DROPS = (10.0, 16.0, 24.0, 34.0)
 """How far the quickest arrow falls. A diagram takes the largest value with which it fits."""
+RECENT_FLIGHTS = 9
+"""How many of the latest messages define the usual delay."""
 
 
 class Event(NamedTuple):
@@ -126,6 +130,8 @@ class _Placer:
         """All reserved boxes. The room forgets those that are far above."""
         self._in_flight: dict[str, int] = {}
         """The id of an arrow → its position in `_marks`."""
+        self._sent_us: dict[str, int] = {}
+        self._delays_us: deque[int] = deque(maxlen=RECENT_FLIGHTS)
 
     def place(self, events: Iterable[Event]) -> Rows:
         depths = {}
@@ -138,8 +144,8 @@ class _Placer:
                 self._marks.append(Placed(event.mark._replace(y=y), event.turn))
                 continue
             if event.time_us != time_us:
+                self._begin_moment(event, pause_us=event.time_us - (time_us or 0))
                 time_us = event.time_us
-                self._begin_moment(event)
             y = self._place_event(event)
             self._lowest = max(self._lowest, y)
             self._depth = max(self._depth, y + CELL_HEIGHT / 2)
@@ -150,10 +156,12 @@ class _Placer:
         self._move_crossed_labels()
         return Rows([*self._marks, *_label_times(timed_rows)], depths, self._depth)
 
-    def _begin_moment(self, event: Event) -> None:
-        # What no message has caused may be much later, so it needs room for a time of its own.
-        is_spontaneous = bool(self._lowest) and not event.is_end
-        self._floor = self._lowest + (LINE_HEIGHT if is_spontaneous else TIME_STEP)
+    def _begin_moment(self, event: Event, *, pause_us: int) -> None:
+        # What no message has caused may be much later, and so may the end of a slow message.
+        # Each needs room for a time of its own, or it would seem to belong to the time above.
+        is_late = bool(self._delays_us) and pause_us > 2 * median(self._delays_us)
+        needs_time = bool(self._lowest) and (is_late or not event.is_end)
+        self._floor = self._lowest + (LINE_HEIGHT if needs_time else TIME_STEP)
         self._room.keep_near(Box(0, self._floor - LOOK_BACK, self._paper.right, NEVER))
         self._broadcasts.clear()
         self._arrival_ys.clear()
@@ -162,8 +170,10 @@ class _Placer:
         """Add a mark, and return its row."""
         mark = event.mark
         if isinstance(mark, Arrow) and event.is_end:
+            self._delays_us.append(event.time_us - self._sent_us.pop(mark.id))
             return self._end_arrow(mark, event.turn)
         if isinstance(mark, Arrow):
+            self._sent_us[mark.id] = event.time_us
             self._in_flight[mark.id] = len(self._marks)
             mark = self._start_arrow(mark)
         elif isinstance(mark, Sign):

@@ -120,8 +120,9 @@ class _Reader:
             yield happening._replace(mark=mark._replace(cells=(Cell(mark.cells[0].text, color),)))
 
     def _choose_opening_keys(self, machines: Sequence[Mapping[str, object]]) -> list[str]:
+        """Later marks name only what changes, so any other key would seem to get lost."""
         keys = list(dict.fromkeys(key for machine in machines for key in machine))
-        if len(keys) > MAX_OPENING_KEYS:
+        if self._changed_keys or len(keys) > MAX_OPENING_KEYS:
             keys = [
                 key
                 for key in keys

@@ -9,8 +9,9 @@ from pathlib import Path
 import pytest
 from support.picture_laws import broken, said
 
-from k8sedu import Say, raft
+from k8sedu import Say, etcd, raft
 from k8sedu.raft.views.messages.timeline import LifelineError
+from k8sedu.sim import Network
 
 GUIDE = Path(__file__).parents[4] / "docs" / "guides" / "messages.md"
 LABELS = {
@@ -106,3 +107,22 @@ def test_a_note_at_a_time_gets_the_chart(target: str, has_axis: bool) -> None:
     player = run.walkthrough(sentences, view="messages", start="90ms", end="130ms")
     assert "look" in player.still()
     assert (player.film.frames[-1].scene.axis is not None) == has_axis
+
+
+def test_a_slow_message_ends_at_a_time_of_its_own() -> None:
+    """Otherwise it would seem to arrive with the reply that ends just above it."""
+    script = """
+        at 0s timeout n1; at 1s c1: use n1; at 1s c2: use n2; at 1s c1: put a 1
+        at 3s c1: put a 2; at 3.06s c2: get a serializable
+    """
+    network = Network(delay_ms=8, slow_links={("n1", "n2"): 150})
+    run = etcd.simulate(script, network=network, duration="4s")
+    last = run.play("messages", start="3s", end="3.2s").film.frames[-1]
+    assert {"3.076 s", "3.158 s"} <= set(said(last).values())
+
+
+def test_a_key_that_stays_the_same_is_left_out() -> None:
+    """The mark for the changed key would seem to replace it."""
+    script = "at 0s timeout n1; at 1s c1: put a 1; at 1.5s c1: put b 1; at 2s c1: put b 2"
+    film = etcd.simulate(script, delay_ms=10, duration="3s").play("messages", start="2s").film
+    assert {text for text in said(film.frames[0]).values() if " = " in text} == {"b = 1"}
