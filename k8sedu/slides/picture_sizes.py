@@ -32,8 +32,6 @@ from k8sedu.stage.scenes.zoom import MAX_ZOOM_SCALE, measure_shapes
 
 NOTE_PREFIX = "pen/"
 """The ids of the shapes that a walkthrough writes on its picture begin with this."""
-MAX_OVERHANG = 4
-"""The estimated width of a label is usually too large by this many px."""
 CHART_SIZE = re.compile(r'viewBox="0 0 ([\d.]+) ([\d.]+)"')
 CHART_LETTERS = re.compile(r"scale\(([\d.]+) -\1\)")
 """Matplotlib draws a text at size 100, and scales it by group 1."""
@@ -116,7 +114,7 @@ def _shows_whole_labels(scene: Scene) -> bool:
         return False
     edges = measure_shapes(shape for shape in scene.shapes if any(_find_labels([shape])))
     left, _, right, _ = edges or (0, 0, 0, 0)
-    return max(-left, right - scene.width) <= MAX_OVERHANG
+    return left >= 0 and right <= scene.width
 
 
 def _list_notes(scene: Scene) -> set[str]:

@@ -20,7 +20,7 @@ from k8sedu.stage.animation.document import Document
 
 EVIDENCE = {
     "pods": {
-        "how many containers start": {
+        "Which container holds": {
             "lists two": ["app", "logs", "not pause"],
             "A third one": ["held by the pause container"],
         },

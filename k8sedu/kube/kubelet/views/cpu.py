@@ -10,7 +10,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import pairwise
 
+from matplotlib.artist import Artist
 from matplotlib.axes import Axes
+from matplotlib.lines import Line2D
+from matplotlib.patches import Patch
 
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.kubelet.cgroups import PERIOD_US, Stretch, list_run_intervals
@@ -66,7 +69,10 @@ def cpu_timeline(
                 textcoords="offset points",
                 va="center",
                 color=colour("ink", theme),
+                bbox={"facecolor": colour("paper", theme), "linewidth": 0, "pad": 1},
             )
+        legend = ax.legend(handles=_make_legend(language, theme), loc="lower right", frameon=True)
+        legend.get_frame().set(facecolor=colour("paper", theme), linewidth=0, alpha=1)
     period_count = -(-end_us // PERIOD_US)  # rounded up
     for period in range(1, period_count):
         ax.axvline(period * PERIOD_US, color=colour("muted", theme), linewidth=0.8, linestyle=":")
@@ -78,6 +84,17 @@ def cpu_timeline(
     ax.set_ylim(len(limits) - 0.4, -0.6)
     charts.time_axis(ax, start_us=0, end_us=end_us * 1.12, language=language)
     return ax
+
+
+def _make_legend(language: str | None, theme: Theme) -> list[Artist]:
+    runs = Words("runs", "运行").in_(language)
+    waits = Words("throttled", "被限流").in_(language)
+    period = Words("next period", "下一个周期").in_(language)
+    return [
+        Patch(color=colour("blue", theme), label=runs),
+        Patch(fill=False, edgecolor=colour("vermillion", theme), hatch="////", label=waits),
+        Line2D([], [], color=colour("muted", theme), linewidth=0.8, linestyle=":", label=period),
+    ]
 
 
 def _draw_lane(ax: Axes, number: int, lane: list[Stretch], theme: Theme) -> None:

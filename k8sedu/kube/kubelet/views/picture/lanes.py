@@ -28,6 +28,8 @@ from k8sedu.trace import Frozen
 NOTE_ROW = 17.0
 BAR = 18.0
 MIN_MARK_GAP = 7.0
+LONG_COUNT = Words("{a} of {b}", "{a}/{b}")
+SHORT_COUNT = Words("{a}/{b}", "{a}/{b}")
 COUNT_GAP = 9.0  # wider than the spaces inside "1 of 3"
 WITHOUT_BAR = ("", "waiting", "exited", "failed")
 
@@ -35,15 +37,14 @@ WITHOUT_BAR = ("", "waiting", "exited", "failed")
 class Spots:
     """The free room in one line of text."""
 
-    def __init__(self, left: float, right: float, *, gap: float = 4) -> None:
-        self._gap = gap
+    def __init__(self, left: float, right: float) -> None:
         self._taken = [(-1e9, left), (right, 1e9)]
 
     def take(self, width: float, *choices: float) -> float | None:
         """Reserve the first free one of these left edges, and return it."""
         for x in choices:
             if all(x + width <= left or right <= x for left, right in self._taken):
-                self._taken.append((x - self._gap, x + width + self._gap))
+                self._taken.append((x - 4, x + width + 4))
                 return round(x, 1)
         return None
 
@@ -237,12 +238,21 @@ class Lanes:
         if misses:
             crosses = "".join(_trace_cross(x, y, 2.5) for x in misses)
             yield Path(f"{prefix}/misses", crosses, stroke="vermillion", opacity=0.5, layer=1)
-        spots = Spots(axis.left - 20, axis.right + 1, gap=COUNT_GAP)
+        spots = Spots(axis.left - 20, axis.right + 1)
         counted = [mark for mark in marks if mark.failures]
+        form = self._choose_count_form(spec)
         for mark in sorted(counted, key=lambda mark: mark.failures != spec.needed):
-            yield self._draw_failure(
-                f"{prefix}/failure/{mark.time_us}", mark, spec.needed, y, spots
-            )
+            count = say(*form, a=mark.failures, b=spec.needed)
+            is_last = mark.failures == spec.needed
+            shape_id = f"{prefix}/failure/{mark.time_us}"
+            yield self._draw_failure(shape_id, mark, count, y, spots, is_last=is_last)
+
+    def _choose_count_form(self, spec: Frozen) -> Words:
+        """Return "2 of 3" if that fits between two checks, and otherwise "2/3"."""
+        period_us = spec.get("period_s", 0) * SECOND_US
+        room = self.axis.x(self.axis.start_us + period_us) - self.axis.left
+        longest = say(*LONG_COUNT, a=spec.needed, b=spec.needed)
+        return LONG_COUNT if widest(longest) + COUNT_GAP <= room else SHORT_COUNT
 
     def _thin_out(self, marks: list[ProbeMark]) -> list[float]:
         """Return the places of these marks, without those that would overlap."""
@@ -254,17 +264,15 @@ class Lanes:
         return places
 
     def _draw_failure(
-        self, prefix: str, mark: ProbeMark, needed: int, y: float, spots: Spots
+        self, prefix: str, mark: ProbeMark, count: Words, y: float, spots: Spots, *, is_last: bool
     ) -> Group:
         x = round(min(self.axis.x(mark.time_us), self.axis.right - 4), 1)
-        is_last = mark.failures == needed
-        count = say("{a} of {b}", "{a}/{b}", a=mark.failures, b=needed)
         shapes: list[Shape] = [
             Path(f"{prefix}/cross", _trace_cross(x, y, 4), stroke="vermillion", width=2)
         ]
         weight = 600 if is_last else 400
         width = widest(count, weight=weight)
-        left = spots.take(width, min(x - width / 2, self.axis.right - width), x - width + 4)
+        left = spots.take(width, min(x - width / 2, self.axis.right - width))
         if left is not None:
             middle = left + width / 2
             shapes.append(
