@@ -130,7 +130,7 @@ def test_ten_minutes_of_running_reset_the_back_off():
 CLAIMS = {
     "opening": {"deadlock": "hung, but ready", "does nothing": "hung, but ready"},
     "readiness": {
-        "two failures": "2 of 2; hung, not ready",
+        "two failures": "2/2; hung, not ready",
         "three in a row": "3 of 3; liveness, every 5 s",
         "new container": "1 restart",
         "requests again": "1 of 1 ready: a Service sends it requests",

@@ -70,7 +70,7 @@ EVIDENCE = {
         },
         "when does `db-0` return": {
             "stays terminating": ["db-0 | terminating", "has 2"],
-            "Only now": ["has 3", "data-db-0", "taint nodes", "not terminating"],
+            "Only now": ["has 3", "data-db-0", "out-of-service", "not terminating"],
         },
         "what starts its log collector": {
             "creates one": ["DaemonSet log", "wants 4", "pending"],
