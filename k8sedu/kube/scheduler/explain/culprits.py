@@ -10,7 +10,7 @@ with the constants in `reasons`, which the plugins use, too.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from k8sedu.kube.api import selectors
@@ -27,6 +27,7 @@ from k8sedu.kube.api.matching.volume_claims import (
 from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.scheduler.explain.observed_attempt import ObservedAttempt
+from k8sedu.kube.scheduler.state.terms import terms_of
 
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 
@@ -43,8 +44,13 @@ class UnboundClaim(NamedTuple):
     """The program that should have created a volume."""
 
 
-def list_culprits(attempt: ObservedAttempt, node: Node, pods: Sequence[Pod]) -> Iterator[Culprit]:
-    """Yield the Pod's field, and then the node's. `pods` are all those of the cluster."""
+def list_culprits(
+    attempt: ObservedAttempt, node: Node, pods: Sequence[Pod], namespace_labels: Mapping[str, str]
+) -> Iterator[Culprit]:
+    """Yield the Pod's field and then the node's, or the field of another Pod that repels the Pod.
+
+    `pods` are all those of the cluster, and `namespace_labels` are those of the Pod's namespace.
+    """
     status = attempt.explanation.verdicts[node.name]
     pod = attempt.explanation.pod.pod
     for resource in list_scarce(attempt, node.name):
@@ -61,6 +67,9 @@ def list_culprits(attempt: ObservedAttempt, node: Node, pods: Sequence[Pod]) -> 
             yield from _blame_ports(
                 pod, [other for other in pods if other.spec.node_name == node.name]
             )
+        case "InterPodAffinity" if reasons.ANTI_AFFINITY_OF_EXISTING_PODS in status.reasons:
+            for other in pods:
+                yield from _blame_repelling_terms(attempt, node, other, namespace_labels)
         case "InterPodAffinity":
             yield from _blame_affinity(pod, status.reasons, pods)
         case "PodTopologySpread":
@@ -124,12 +133,31 @@ def _blame_ports(pod: Pod, neighbors: Sequence[Pod]) -> Iterator[Culprit]:
                 yield Culprit(pod, f"{path}.ports[{index}].hostPort", "spec.hostNetwork")
 
 
+def _blame_repelling_terms(
+    attempt: ObservedAttempt, node: Node, other: Pod, namespace_labels: Mapping[str, str]
+) -> Iterator[Culprit]:
+    """Yield the selector of each anti-affinity term with which `other` keeps the Pod off a node."""
+    other_node = attempt.objects["Node"].get(other.spec.node_name)
+    # The scheduler ignores finished Pods.
+    if other_node is None or other.status.phase in {"Succeeded", "Failed"}:
+        return
+    pod = attempt.explanation.pod.pod
+    shared_keys = {key for key, _ in node.labels.items() & other_node.labels.items()}
+    affinity: Any = other.spec.affinity
+    terms = terms_of(affinity, other.namespace, other.labels).required_anti_affinity
+    for index, term in enumerate(terms):
+        is_selected = term.matches(pod.namespace, pod.labels, namespace_labels)
+        if is_selected and term.topology_key in shared_keys:
+            rules = affinity.pod_anti_affinity.required_during_scheduling_ignored_during_execution
+            path = f"spec.affinity.podAntiAffinity.{REQUIRED}[{index}].labelSelector"
+            fields = [f"{path}.{field}" for field in find_unmet(rules[index].label_selector, {})]
+            yield Culprit(other, fields[0] if fields else path, path)
+
+
 def _blame_affinity(
     pod: Any, rejection_reasons: Sequence[str], pods: Sequence[Pod]
 ) -> Iterator[Culprit]:
     """Yield the selector field at fault in the Pod's required terms, or else a topology key."""
-    if reasons.ANTI_AFFINITY_OF_EXISTING_PODS in rejection_reasons:
-        return  # another Pod's rule is at fault, not a field of this one
     is_anti = reasons.ANTI_AFFINITY in rejection_reasons
     kind = "podAntiAffinity" if is_anti else "podAffinity"
     rules = pod.spec.affinity.pod_anti_affinity if is_anti else pod.spec.affinity.pod_affinity

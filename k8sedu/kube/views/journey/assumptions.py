@@ -125,9 +125,23 @@ def _assume_containers(facts: Facts) -> Iterator[tuple[str, Words]]:
     ):
         target_list = f" ({', '.join(dict.fromkeys(targets))})" if targets else ""
         yield "probes", say("its probes{x} succeed", "探针{x}成功", x=target_list)
-    account = spec.service_account_name
-    if account not in {"", "default"} and not facts.manifests.defines("ServiceAccount", account):
-        yield "account", say("the ServiceAccount {x} exists", "ServiceAccount {x} 存在", x=account)
+    yield from _assume_account(facts)
+
+
+def _assume_account(facts: Facts) -> Iterator[tuple[str, Words]]:
+    """Assume the Pod's ServiceAccount, unless the files define it in the Pod's namespace."""
+    account = facts.pod.spec.service_account_name
+    namespace = facts.pod.namespace
+    if account in {"", "default"} or facts.manifests.defines("ServiceAccount", account, namespace):
+        return
+    forms = "the ServiceAccount {x} exists", "ServiceAccount {x} 存在"
+    if facts.manifests.defines("ServiceAccount", account):
+        forms = (
+            "the ServiceAccount {x} exists in the namespace {namespace}, although your files"
+            " define it only in another one",
+            "命名空间 {namespace} 中存在 ServiceAccount {x}（你的文件只在别的命名空间中定义了它）",
+        )
+    yield "account", say(*forms, x=account, namespace=namespace)
 
 
 def _assume_network(facts: Facts) -> Iterator[tuple[str, Words]]:

@@ -207,10 +207,18 @@ class Facts:
             excerpts.append(self.manifests.find_similar(missing, self.pod.namespace))
         return tuple(dict.fromkeys(filter(None, excerpts)))
 
+    def _find_workload(self, api_object: Any) -> Any:
+        """Return the followed workload, or for another running Pod the workload of that Pod."""
+        is_other_pod = api_object.KIND == "Pod" and self.pod and api_object.key != self.pod.key
+        if is_other_pod and (history := self.histories.by_kind["Pod"].get(api_object.key)):
+            owners = (owner.latest for owner in self.histories.list_lineage(history))
+            return [owner for owner in owners if owner.kind in WORKLOADS][-1]
+        return self.root if self.lineage else api_object
+
     def _trace_back(self, culprit: Culprit) -> Culprit:
         """Return the field of the workload from which a controller has copied a field."""
         api_object: Any = culprit.object
-        root = self.root if self.lineage else api_object
+        root = self._find_workload(api_object)
         paths = culprit.field, culprit.otherwise
         if api_object.KIND == "PersistentVolumeClaim" and root.kind == "StatefulSet":
             for index, claim in enumerate(root.spec.volume_claim_templates):
@@ -223,7 +231,7 @@ class Facts:
             return culprit
         # A StatefulSet puts the volumes of its claims first, so a volume's index in the Pod may
         # differ from that in the template. An index past the end matches no line of the template.
-        names = [volume.name for volume in self.template.spec.volumes]
+        names = [volume.name for volume in read_template(root).spec.volumes]
         field = culprit.field
         for index, volume in enumerate(api_object.spec.volumes):
             if culprit.field.startswith(f"spec.volumes[{index}]"):

@@ -106,10 +106,12 @@ class Manifests:
         names = (name for name in (pod.name, owner, owner.rpartition("-")[0]) if name in applied)
         return pod.namespace, next(names, pod.name)
 
-    def defines(self, kind: str, name: str) -> bool:
-        """Return whether the files have such an object."""
+    def defines(self, kind: str, name: str, namespace: str | None = None) -> bool:
+        """Return whether the files have such an object, by default in any namespace."""
+        keys = (key_of(document.object) for document in self.found)
         return any(
-            (document.object.kind, document.object.name) == (kind, name) for document in self.found
+            (its_kind, its_name) == (kind, name) and namespace in {None, its_namespace}
+            for its_kind, its_namespace, its_name in keys
         )
 
     def find(self, culprit: Culprit, note: Words) -> Excerpt | None:

@@ -13,6 +13,7 @@ An obstacle's `rests_on` has keys from `assumptions.py`:
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Sequence
 from typing import Any
 
 from k8sedu.kube.api.culprits import list_containers
@@ -24,6 +25,7 @@ from k8sedu.kube.kubelet.registry import knows_image
 from k8sedu.kube.proxy.views.in_cluster.causes import NODE_FAILURES
 from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.scheduler.explain.culprits import UnboundClaim, find_unbound_claim, list_culprits
+from k8sedu.kube.scheduler.explain.observed_attempt import ObservedAttempt
 from k8sedu.kube.views.journey.facts import Facts, Obstacle
 from k8sedu.kube.views.journey.manifests import Excerpt, list_fields
 from k8sedu.kube.views.looks import POD_LOOKS
@@ -33,6 +35,7 @@ from k8sedu.stage.scenes.axis import duration
 
 PENDING = as_bilingual("Pending")
 UNMET = Words("no node meets this", "没有节点满足")
+REPELS = Words("keeps the Pod away", "排斥该 Pod")
 FAILS = Words("fails", "失败")
 CAUSES = {
     "refusal": ("The kubelet reports: {x}.", "kubelet 报告：{x}。"),
@@ -125,18 +128,33 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
         return _describe_claim(facts, obstacle, claim)
     if main_verdict.plugin == "NodeAffinity" and len(node_counts) == 1:
         obstacle = facts.ask_for(obstacle, "Node")
-    node_objects = filter(None, map(attempt.objects["Node"].get, sample_nodes))
+    return obstacle._replace(evidence=_quote_rejections(facts, attempt, sample_nodes))
+
+
+def _quote_rejections(
+    facts: Facts, attempt: ObservedAttempt, nodes: Sequence[str]
+) -> tuple[Excerpt, ...]:
+    """Return the lines because of which the scheduler has rejected these nodes."""
+    pod = facts.pod
+    node_objects = filter(None, map(attempt.objects["Node"].get, nodes))
+    namespaces = {
+        namespace.name: namespace.labels for namespace in facts.histories.list_objects("Namespace")
+    }
+    # The built-in namespaces have no history, and only the label that the API server adds.
+    namespace_labels = namespaces.get(pod.namespace, {"kubernetes.io/metadata.name": pod.namespace})
     culprits = [
         culprit
         for node in node_objects
-        for culprit in list_culprits(attempt, node, facts.state.pods)
+        for culprit in list_culprits(attempt, node, facts.state.pods, namespace_labels)
     ]
     pod_culprits = [culprit for culprit in culprits if culprit.object.KIND == "Pod"]
     node_culprits = [culprit for culprit in culprits if culprit.object.KIND == "Node"]
-    evidence = facts.quote(UNMET, *pod_culprits)
+    own_culprits = [culprit for culprit in pod_culprits if culprit.object.key == pod.key]
+    other_culprits = [culprit for culprit in pod_culprits if culprit.object.key != pod.key]
+    evidence = facts.quote(UNMET, *own_culprits) + facts.quote(REPELS, *other_culprits)
     evidence += facts.quote(Words("on this node", "该节点的设置"), *node_culprits)
     # The picture has room for two excerpts.
-    return obstacle._replace(evidence=(evidence + quote_replicas(facts))[:2])
+    return (evidence + quote_replicas(facts))[:2]
 
 
 def _describe_claim(facts: Facts, obstacle: Obstacle, claim: UnboundClaim) -> Obstacle:
@@ -144,7 +162,8 @@ def _describe_claim(facts: Facts, obstacle: Obstacle, claim: UnboundClaim) -> Ob
     evidence = facts.quote(note, *claim.culprits, missing=claim.missing)
     obstacle = obstacle._replace(evidence=evidence, rests_on=("complete",), missing=claim.missing)
     if claim.missing and claim.missing.kind == "StorageClass":
-        return facts.ask_for(obstacle, "StorageClass")
+        # A cloud provides classes that no manifest defines.
+        return facts.ask_for(obstacle._replace(outcome="unfinished"), "StorageClass")
     claim_field = claim.culprits[0]
     if claim.volume and claim_field.field == "spec.storageClassName" and not evidence:
         # Neither side names a class, so they differ only because this cluster has a default.

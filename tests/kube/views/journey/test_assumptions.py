@@ -28,3 +28,26 @@ def test_a_refuted_memory_limit_is_not_assumed(limit, is_assumed):
 def test_a_guessed_probe_is_named_by_its_command():
     """Only the image knows whether this program succeeds."""
     assert "probes (check-db)" in write_verdict("readinessProbe: {exec: {command: [check-db]}}")
+
+
+@pytest.mark.parametrize(
+    ("pod_namespace", "account_namespace", "is_assumed"),
+    [("", "", False), ("", "default", False), ("a", "a", False), ("a", "", True), ("", "b", True)],
+)
+def test_an_account_counts_only_in_its_namespace(pod_namespace, account_namespace, is_assumed):
+    """A Pod cannot use the ServiceAccount of another namespace."""
+    pod = {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {"name": "web", "namespace": pod_namespace},
+        "spec": {"serviceAccountName": "robot", "containers": [{"name": "web", "image": "web:1"}]},
+    }
+    account = {
+        "apiVersion": "v1",
+        "kind": "ServiceAccount",
+        "metadata": {"name": "robot", "namespace": account_namespace},
+    }
+    verdict = kube.simulate([account, pod], duration="10s", frames=False).verdict()
+    assert ("ServiceAccount" in verdict.text()) is is_assumed
+    assumption = f"robot exists in the namespace {pod_namespace or 'default'}"
+    assert (assumption in verdict.text()) is is_assumed

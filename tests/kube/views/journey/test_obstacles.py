@@ -76,3 +76,52 @@ def test_an_added_line_is_marked(text, place, line):
     verdict = judge([text.replace(place, line)])
     assert verdict.outcome == "fails", verdict.text()
     assert place in text.splitlines()[verdict.evidence[0].lines[-1][0] - 1], verdict.text()
+
+
+GUARD = """
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: guard, namespace: NAMESPACE}
+spec:
+  replicas: 3
+  selector: {matchLabels: {app: guard}}
+  template:
+    metadata: {labels: {app: guard}}
+    spec:
+      containers: [{name: guard, image: "guard:1"}]
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+          - topologyKey: kubernetes.io/hostname
+            labelSelector: {matchLabels: {app: guard}}
+          - topologyKey: rack
+            labelSelector: {matchLabels: {app: late}}
+          - topologyKey: kubernetes.io/hostname
+            namespaces: [elsewhere]
+            labelSelector: {matchLabels: {app: late}}
+          - topologyKey: kubernetes.io/hostname
+            SCOPE
+            labelSelector:
+              matchLabels:
+                app: late  # this one
+"""
+LATE = {
+    "Pod": "run late --image=late:1 --labels=app=late",
+    "Deployment": "create deployment late --image=late:1",
+}
+BY_NAME = "namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: default}}"
+
+
+@pytest.mark.parametrize(
+    ("kind", "namespace", "scope"),
+    [("Pod", "default", ""), ("Deployment", "default", ""), ("Deployment", "other", BY_NAME)],
+)
+def test_the_anti_affinity_of_another_pod_is_marked(kind, namespace, scope):
+    """Terms for other Pods, other namespaces or a label that no node has are not marked."""
+    text = GUARD.replace("NAMESPACE", namespace).replace("SCOPE", scope)
+    run = kube.simulate(text, f"at 5s {LATE[kind]}", duration="9s", frames=False)
+    verdict = run.verdict("late")
+    assert (verdict.outcome, verdict.stopped_at) == ("fails", "scheduler")
+    (excerpt,) = verdict.evidence
+    assert (excerpt.object, excerpt.note.en) == ("Deployment guard", "keeps the Pod away")
+    assert excerpt.lines[-1][1].endswith("# this one")

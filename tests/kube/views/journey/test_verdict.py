@@ -68,7 +68,8 @@ def test_a_fault_is_named_with_its_line(name):
     text = fault.apply()
     run = simulate(text)
     verdict = run.verdict()
-    assert (verdict.stopped_at, verdict.outcome.split()[-1]) == (fault.station, "fails")
+    outcome = "unfinished" if name == "storage class" else "fails"  # a cloud may provide it
+    assert (verdict.stopped_at, verdict.outcome.split()[-1]) == (fault.station, outcome)
     assert fault.cause in verdict.cause.en
     assert any(fault.line in each.lines[-1][1] for each in verdict.evidence)
     for excerpt in verdict.evidence:
