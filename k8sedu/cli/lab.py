@@ -120,7 +120,8 @@ def open_jupyter(call: list[str], known: KnownCellsByPath | None = None) -> int:
         known: the user's own lessons, which run by themselves like those of the course.
     """
     from k8sedu.course.reader import launch
-    from k8sedu.markup.browser import SNAPS, create_browser_folder
+    from k8sedu.host.browser_files import SNAPS
+    from k8sedu.markup.browser import create_browser_folder
     from k8sedu.web.pages import kernelspec
 
     has_snaps = SNAPS.is_dir()

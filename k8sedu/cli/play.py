@@ -343,8 +343,8 @@ def _print_command_problems(trace: Trace, verdict: Verdict | None) -> None:
 
 
 def _open_in_browser(target: Path) -> None:
+    from k8sedu.host.browser_files import is_readable_by_browser
     from k8sedu.host.files import is_stream
-    from k8sedu.markup.browser import is_readable_by_browser
 
     if is_stream(target):
         return

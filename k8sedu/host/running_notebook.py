@@ -1,4 +1,6 @@
-"""Find out whether this process runs a homework notebook, which decides its default releases."""
+"""Find out whether this process runs a notebook, and whether that is homework, which decides its
+default releases.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +15,12 @@ NOTEBOOK_PATHS = ("__vsc_ipynb_file__", "__session__")
 """The variables in which VS Code and JupyterLab may store the notebook's path."""
 DEFAULTS_VARIABLE = "__k8sedu_defaults__"
 """The built-in variable in which the grader passes an assignment's defaults to the sandbox."""
+
+
+def is_in_kernel() -> bool:
+    """Return whether a notebook's kernel runs this code, and not a script or a terminal."""
+    shell = getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)()
+    return hasattr(shell, "kernel")
 
 
 def read_defaults_variable() -> str:

@@ -47,9 +47,6 @@ INSTALL_PATHS = (
     "C:/Program Files/Google/Chrome/Application/chrome.exe",
     "C:/Program Files (x86)/Microsoft/Edge/Application/msedge.exe",
 )
-SNAPS = Path("/snap/bin")
-"""The folder of Ubuntu's sandboxed programs. A browser from there cannot read /tmp or hidden files.
-"""
 
 PAGE_TIMEOUT_MS = 300_000
 """Maximum time for a page to become ready. On a busy machine, this takes a minute instead of a
@@ -94,16 +91,6 @@ def executable() -> str:
         remedy = f"install one ({install_hint_for_program('chromium')}), or set K8SEDU_CHROMIUM to its path"
         raise BrowserError(f"{problem}; it is needed to measure and print slides: {remedy}")
     return path
-
-
-def is_readable_by_browser(file: Path) -> bool:
-    """Return whether every browser on this machine can open the file."""
-    path = file.resolve()
-    home = Path.home()
-    is_visible = path.is_relative_to(home) and not any(
-        part.startswith(".") for part in path.relative_to(home).parts
-    )
-    return is_visible or not SNAPS.is_dir()
 
 
 @contextmanager

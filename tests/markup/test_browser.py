@@ -5,13 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from k8sedu.markup import browser
+from k8sedu.host import browser_files
+from k8sedu.host.browser_files import is_readable_by_browser
 from k8sedu.markup.browser import (
     BrowserError,
     Visit,
     create_browser_folder,
     executable,
-    is_readable_by_browser,
 )
 
 
@@ -83,8 +83,8 @@ def test_a_page_lies_where_every_browser_reads(
         assert folder.parent == tmp_path
         assert not folder.name.startswith(".")
     assert list(tmp_path.iterdir()) == []
-    monkeypatch.setattr(browser, "SNAPS", tmp_path)
+    monkeypatch.setattr(browser_files, "SNAPS", tmp_path)
     places = [tmp_path / "a.html", tmp_path / ".cache" / "a.html", tmp_path.parent / "a.html"]
     assert [*map(is_readable_by_browser, places)] == [True, False, False]
-    monkeypatch.setattr(browser, "SNAPS", tmp_path / "nowhere")
+    monkeypatch.setattr(browser_files, "SNAPS", tmp_path / "nowhere")
     assert all(map(is_readable_by_browser, places))

@@ -81,7 +81,7 @@ def play(
             read.
 
     >>> from k8sedu import etcd
-    >>> play(etcd.run_commands("put a 1"))
+    >>> print(play(etcd.run_commands("put a 1")))
     Player('Two trees: where a value is stored', 6 steps)
 
     Raises:

@@ -213,9 +213,12 @@ class Laboratory(RunningLab):
         shape = f"pod/{name}" if "/" in name else f"pod/default/{name}"
         self.act(self._make_event_at_end(action="delete", shape=shape))
 
-    def show(self, document: Document | str, *, only: str | None = None) -> None:
-        """Show the control plane ("all") or hide it ("pods"), a `view` of `lab`, or a film."""
-        if isinstance(document, Document):
+    def show(self, document: Document | str | None = None, *, only: str | None = None) -> None:
+        """Show the control plane ("all") or hide it ("pods"), a `view` of `lab`, or a film.
+
+        Without an argument, show the lab as `Player.show` does.
+        """
+        if document is None or isinstance(document, Document):
             super().show(document)
         elif document in {"all", "pods"}:
             self.act(self._make_event_at_end(control="shows", value=document))

@@ -139,9 +139,9 @@ class Explorer(Player):
         self.show(self.film)
         return self
 
-    def show(self, document: Document) -> None:
-        """Replace the film, and keep the choice of parts."""
-        super().show(self.apply_parts(document))
+    def show(self, document: Document | None = None) -> None:
+        """Show the lab as `Player.show` does, or replace the film and keep the choice of parts."""
+        super().show(None if document is None else self.apply_parts(document))
 
     def apply_parts(self, film: Document) -> Document:
         """Return a film with the chosen parts. Another picture of the same lab stays whole."""

@@ -51,6 +51,7 @@ from k8sedu.stage.widgets.front_end import extension_check
 from k8sedu.stage.widgets.redraws import close_at_next_redraw
 from k8sedu.stage.widgets.sentence import NO_RUN, Sentence
 from k8sedu.stage.widgets.shared_scripts import SCRIPTS
+from k8sedu.stage.widgets.showing import add_hint, show_player
 from k8sedu.stage.widgets.unsent import send_before_export
 from k8sedu.trace import Step
 from k8sedu.trace.moments import read_time_us
@@ -69,6 +70,7 @@ TAB_COMPLETIONS = {
     "film_strip",
     "save",
     "short",
+    "show",
     "step",
     "still",
     "to_html",
@@ -207,10 +209,15 @@ class Player(anywidget.AnyWidget):
         """
         return ""
 
-    def show(self, document: Document) -> None:
-        """Replace the document. The current time stays the same unless the document has a
-        `start`.
+    def show(self, document: Document | None = None) -> None:
+        """Open the animation in a browser, or in a notebook display it below the cell.
+
+        With a `document`, replace the animation instead. The current time stays the same unless
+        the document has a `start`.
         """
+        if document is None:
+            show_player(self, lambda path: write_whole(path, self.to_html(), private=True))
+            return
         self.film = document
         with self.hold_sync():  # if the step arrived later than the film, the film would stop
             self._send_film(document)
@@ -398,18 +405,22 @@ class Player(anywidget.AnyWidget):
         """Return several steps side by side as SVG."""
         return film_strip(self.film, steps, columns=columns, theme=theme, language=language)
 
-    def __repr__(self) -> str:
+    def __str__(self) -> str:
         """Return the title and the number of steps."""
         return summary_of(self.film)
+
+    def __repr__(self) -> str:
+        """Return the summary, and outside a notebook how to see the animation."""
+        return add_hint(str(self))
 
     def _plain_text(self) -> str:
         """Return the summary, and below it the sentences of a walkthrough up to its answer."""
         if self._is_long:
-            return f"{self!r}, saved with its {len(find_key_steps(self.film))} key steps"
+            return f"{self}, saved with its {len(find_key_steps(self.film))} key steps"
         captions = self.captions() if self.film.is_walkthrough else {}
         steps = takewhile(lambda step: not self.film.frames[step].is_answer, captions)
         sentences = [captions[step] for step in steps]
-        return "\n- ".join([repr(self), *sentences])
+        return "\n- ".join([str(self), *sentences])
 
     def _draw_preview(self) -> str:
         """Return the picture for a notebook that has not run."""
@@ -424,7 +435,7 @@ class Player(anywidget.AnyWidget):
         static_formats = {
             "text/html": self.page_part(picture=picture),
             "image/svg+xml": picture,
-            "text/plain": self._plain_text(),
+            "text/plain": add_hint(self._plain_text()),
         }
         return live | static_formats, metadata
 
@@ -435,7 +446,7 @@ class Player(anywidget.AnyWidget):
             self.send_state("document")
         picture = self._draw_preview()
         forms = {} if SCRIPTS.are_shared else {"image/svg+xml": picture}
-        forms["text/plain"] = self._plain_text()
+        forms["text/plain"] = add_hint(self._plain_text())
         show_beside(self, self.page_part(beside=True, picture=picture), **forms)
 
     @guard_memory()

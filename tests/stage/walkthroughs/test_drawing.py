@@ -15,6 +15,7 @@ from k8sedu.stage.export import Pages
 from k8sedu.stage.scenes.forms import LETTER
 from k8sedu.stage.scenes.zoom import zoom_of
 from k8sedu.stage.widgets.player import Player
+from k8sedu.stage.widgets.showing import HINT
 
 pytestmark = pytest.mark.filterwarnings("ignore:the sentence .* but the picture has none")
 
@@ -225,7 +226,7 @@ def test_a_notebook_stores_the_fullest_step_before_the_answer(talk):
     """Its text does not give the answer away either."""
     output, _ = talk._repr_mimebundle_()
     assert output["image/svg+xml"] == talk.still(list(talk.captions())[1])
-    assert output["text/plain"].endswith("It copies.")
+    assert output["text/plain"].endswith(f"It copies.\n{HINT.en}")
 
 
 def test_only_the_build_of_a_page_stores_the_slides(talk, monkeypatch):
