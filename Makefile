@@ -28,12 +28,12 @@ NO_TEST_RAN := 5
 unexport PYTHONPATH PYTHONHOME PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help lab quick test slow slow-list newest bench nightly mutants docs reference figures notebooks lesson format lock clean
+.PHONY: help lab quick test slow slow-list newest bench nightly mutants docs generated reference figures notebooks lesson format lock clean
 
 help: ## This list
 	@echo 'k8sedu: see how Kubernetes works, in Jupyter.'
 	@echo
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-11s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 lab: $(VENV)/.lab ## Open the lessons in JupyterLab (LAB_FLAGS=--no-browser prints the address only)
 	@$(BIN)/k8sedu lab $(LAB_FLAGS)
@@ -78,6 +78,13 @@ mutants: $(VENV)/.mutants ## Plant small bugs in a copy, and list those that no 
 docs: $(VENV)/.docs ## Build the manual, with its gallery and reference, into build/docs
 	@$(BIN)/python -m sphinx --fail-on-warning --quiet --fresh-env --doctree-dir build/doctrees docs build/docs
 	@echo 'The manual is in build/docs/index.html.'
+
+# One step after the other, also with -j: a later step may read what an earlier one writes.
+generated: $(VENV)/.test ## Generate figures, notebooks, picture records and reference pages; then read `git diff`
+	$(MAKE) figures
+	$(MAKE) notebooks
+	$(BIN)/python -m pytest -q tests/compat/test_pictures.py --accept
+	$(MAKE) reference
 
 reference: $(VENV)/.lab ## Generate the lists of commands, faults, steps and figures in docs/
 	@PYTHONPATH=docs $(BIN)/python -m generator.reference

@@ -110,6 +110,24 @@ def test_make_alone_says_what_there_is(fresh: Path) -> None:
     assert not (fresh / ".venv").exists()
 
 
+def test_one_target_generates_all_stored_files(fresh: Path) -> None:
+    """`make generated` runs each generator once, and accepts only the records of pictures."""
+    (fresh / ".venv/bin").mkdir(parents=True)
+    (fresh / ".venv/bin/python").touch()
+    for name in ("pyproject.toml", "requirements/lab.txt", "requirements/test.txt"):
+        (fresh / name).parent.mkdir(exist_ok=True)
+        (fresh / name).touch()
+    answer = make(fresh, "--dry-run", "generated")
+    assert answer.returncode == 0, answer.stderr
+    steps = [
+        "k8sedu figures",
+        "k8sedu.publishing.generate",
+        "tests/compat/test_pictures.py --accept",
+        "generator.reference",
+    ]
+    assert re.findall("|".join(steps), answer.stdout) == steps
+
+
 def test_make_without_python_says_which_is_needed(fresh: Path) -> None:
     """Without a suitable Python, the message says what to do."""
     answer = make(fresh, "lab", "PYTHON=")
