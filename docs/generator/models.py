@@ -17,7 +17,7 @@ from k8sedu.trace.verbs import VERB_OF, View, verbs_of
 MODELS = ("raft", "etcd", "store", "borg", "scheduler", "service")
 """`store` stands for `etcd.run_commands`; each other name has a `simulate`."""
 ENTRY = re.compile(r"^ {4}(\w+): (.*(?:\n {8}.*)*)", re.MULTILINE)
-"""An argument or an attribute in a docstring, with its continuation lines."""
+"""An argument in a docstring, with its continuation lines."""
 SPELLED_OTHERWISE = {"script", "faults", "changes", "duration_ms"}
 """The script, and the arguments that only repeat it or `duration`."""
 
@@ -32,10 +32,9 @@ def sample_run(model: str) -> k8sedu.Trace:
 
 
 def setting_table(model: str) -> str:
-    """Return each argument that `simulate` or its `Settings` describe, with a plain default."""
+    """Return each argument that `help(simulate)` describes, with a plain default."""
     simulate = inspect.unwrap(getattr(k8sedu, model).simulate)
-    described = (simulate.__globals__.get("Settings", simulate), simulate)
-    meanings = dict(ENTRY.findall("\n".join(inspect.getdoc(each) or "" for each in described)))
+    meanings = dict(ENTRY.findall(inspect.getdoc(simulate) or ""))
     rows = [
         (f"`{name}`", _plain(parameter.default), prose(_sentence(meanings[name])))
         for name, parameter in inspect.signature(simulate).parameters.items()

@@ -11,6 +11,8 @@ from inspect import isfunction, signature, unwrap
 from types import ModuleType
 from typing import Any
 
+import pytest
+
 import k8sedu
 from k8sedu import raft
 from k8sedu.loading.settings_classes import field_docs
@@ -67,3 +69,13 @@ def test_settings_stay_plain_values() -> None:
     """A settings class can still be copied and sent to another process."""
     config = raft.Config(pre_vote=True)
     assert pickle.loads(pickle.dumps(config)) == raft.Config()._replace(pre_vote=True)
+
+
+@pytest.mark.parametrize("model", ["raft", "etcd", "borg", "scheduler", "service", "kube"])
+def test_help_explains_every_parameter_of_simulate(model: str) -> None:
+    """Each parameter has exactly one entry, from which the reference is generated, too."""
+    simulate = getattr(k8sedu, model).simulate
+    text = pydoc.plain(pydoc.render_doc(simulate))
+    arguments = re.split(r"\n\s*\n", text.partition("Args:\n")[2])[0]
+    entries = re.findall(r"^ {8}(\w+): \S", arguments, re.MULTILINE)
+    assert sorted(entries) == sorted(signature(simulate).parameters)

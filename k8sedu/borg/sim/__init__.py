@@ -42,6 +42,7 @@ from k8sedu.borg.sim.settings import (
     read_sorted_faults,
     rebuild_settings,
 )
+from k8sedu.loading.settings_classes import documents_settings
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.reruns import Fork, Reruns, Resumable, Resumption
 from k8sedu.sim.settings import Need
@@ -88,7 +89,8 @@ READ_MANIFESTS = "k8sedu.kube.scheduler.sim.manifests:read_cell"
     Need("missed_max drain_every_ms", has_machine_fault, "no machine fails in the script"),
     short_ms=1_000,
 )
-def simulate(
+@documents_settings(Settings)
+def simulate(  # noqa: D417 (the decorator adds the others)
     workload: Workload | OneOrMoreFaults | None = None,
     script: OneOrMoreFaults = (),
     *,
@@ -127,23 +129,22 @@ def simulate(
     >>> trace.system, trace.where("master_ready")[0].actor, len(trace.where("place")) > 10
     ('borg', 'b1', True)
 
-    The first argument is a `Workload` or the script; by default, the seed generates a workload.
-    Instead, `objects` can be Kubernetes manifests (a text, a path, or objects), and `arrivals`
-    later ones: `[("5s", manifest)]`. Borg uses their requests, priorities and node selectors.
-    `nodes` is the number of machines if neither names any: 6 by default, and 3 for `objects`.
-    Without `duration`, a run lasts 30 s, or longer if its script needs it. `faults` adds lines.
-
-    A script has lines such as "at 9s crash m2" (a machine fails) or "at 9s pause m2" (it is
-    unreachable, but its tasks keep running), with "restart" and "resume". You can also "crash" and
-    "restart" a replica (b1 to b5), the `master` (the current leader), all `masters` or the
-    `scheduler`, and use "partition b1 | b2 b3 b4 b5" and "heal". Other lines change the work:
-    "submit report tasks=3 cpu=2", "usage web 100%" and "cancel web". The settings are those of
-    `Settings`: the scoring (`scorer`, `protect_prod`), the order of pending tasks (`order`:
-    "round robin", "fifo", "blocking"), `preemption`, `reclamation`, `quota`, `switches`, polling
-    (`poll_every_ms`, `missed_max`, `drain_every_ms`), and the speed of the scheduler (`think_ms`,
-    `fetch_every_ms`).
-    `extras` set fields that only Borg jobs have: `{"web": {"ports": 2}}`. Without `frames`, the
-    trace contains the steps but not the state after each.
+    Args:
+        workload: A `Workload`, or the script. By default, the seed generates a workload.
+        script: Lines such as "at 9s crash m2" (a machine fails) or "at 9s pause m2" (it is
+            unreachable, but its tasks keep running), which "restart" and "resume" end. You can also
+            "crash" and "restart" a replica (b1 to b5), the `master` (the current leader), all
+            `masters` or the `scheduler`, and use "partition b1 | b2 b3 b4 b5" and "heal". Other
+            lines change the work: "submit report tasks=3 cpu=2", "usage web 100%" and "cancel web".
+        objects: Kubernetes manifests in place of a workload, as a text, a path or objects. Borg
+            uses their requests, priorities and node selectors.
+        arrivals: Objects that are created later: `[("5s", manifest)]`.
+        nodes: The number of machines if the input has none: 6 by default, and 3 for `objects`.
+        seed: The seed of the generated workload, and of all delays and random choices.
+        duration: Such as "60s". By default, a run lasts 30 s, or longer if its script needs it.
+        duration_ms: The duration as a number.
+        faults: More lines of the script.
+        frames: Whether to record the state after each step, which pictures need.
 
     Raises:
         BorgRunError, FaultError: see the classes.
