@@ -23,6 +23,7 @@ from k8sedu.language import Words
 from k8sedu.protocol.examples import bully
 from k8sedu.protocol.views import captions as protocol_captions
 from k8sedu.protocol.views.story import Row
+from k8sedu.raft.views.election.events import events
 from k8sedu.sim.kinds import Kind
 from k8sedu.sim.vocabulary import vocabulary_of
 from k8sedu.swarm.views import captions as swarm_captions
@@ -141,9 +142,11 @@ def _docker() -> Iterator[Trace]:
 
 
 def _borg() -> Iterator[Trace]:
+    workload = borg.small_cell.workload(web_priority=200)
+    # m1 stays down until the master notices, so that `machine_down` is about a real crash.
+    yield borg.simulate(workload, faults="at 2s crash m1 until 8s", duration_ms=9_000, frames=False)
     faults = [*MACHINE_FAILS, "at 3s pause m2 until 9s", "at 10s crash master"]
     faults += ["at 11s crash scheduler", "at 12s restart scheduler", "at 13s restart b1"]
-    workload = borg.small_cell.workload(web_priority=200)
     yield borg.simulate(workload, faults=faults, duration_ms=20_000, frames=False)
 
 
@@ -191,7 +194,14 @@ def run_other_faults(runs: list[Trace]) -> Iterator[Trace]:
 
 
 def _of_raft(run: Trace, step: Step) -> Words:
-    return raft.views.caption(step, run[max(step.index - 1, 0)].frame, step.frame)
+    """Return the caption of the step's event, or no words if another step of it is captioned.
+
+    The steps of one event share their frame, so only the event knows the state before them.
+    """
+    for event in events(run):
+        if event.step.index == step.index:
+            return raft.views.caption(step, event.before, event.last.frame)
+    return Words("", "")
 
 
 def _of_protocol(run: Trace, step: Step) -> Words:
@@ -253,8 +263,8 @@ def _table(runs: list[Trace], caption: Callable[[Trace, Step], Words]) -> str:
             fields.setdefault(step.kind, set()).update(step.detail)
             if not captions.get(step.kind):
                 captions[step.kind] = prose(caption(run, step).en)
-    rows = [
-        (f"`{kind}`", f"{captions[kind]}<br>Fields: {spans(sorted(fields[kind])) or 'none'}")
-        for kind in sorted(fields)
-    ]
+    rows = []
+    for kind in sorted(fields):
+        example = f"{captions[kind].strip()}<br>" if captions[kind] else ""
+        rows.append((f"`{kind}`", f"{example}Fields: {spans(sorted(fields[kind])) or 'none'}"))
     return table(("kind", "example, and the fields of `detail`"), rows)
