@@ -42,7 +42,7 @@ class Defaults(NamedTuple):
     etcd: str
     kube_proxy: str
     is_corrected: bool
-    """Whether the models include the corrections of 0.8.0, which `docs/upgrading.md` lists."""
+    """Whether the models include the corrections of 0.8.0, which `CHANGELOG.md` lists."""
 
 
 ORIGINAL = Defaults(since="0.1.0", etcd="3.5.1", kube_proxy="1.30", is_corrected=False)

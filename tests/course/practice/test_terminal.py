@@ -193,7 +193,7 @@ def test_a_task_of_ones_own(tmp_path: Path) -> None:
 
 def test_the_task_on_the_page(tmp_path: Path) -> None:
     """The example in the documentation can be solved."""
-    page = (Path(__file__).parents[3] / "docs" / "guides" / "practice.md").read_text(
+    page = (Path(__file__).parents[3] / "docs" / "reference" / "practice-tasks.md").read_text(
         encoding="utf-8"
     )
     own = tmp_path / "breakfast.py"
