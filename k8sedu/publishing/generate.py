@@ -30,7 +30,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
 from k8sedu.markup import formulas
 from k8sedu.markup.notebook import Notebook, NotebookError, join_text_field
-from k8sedu.publishing import previews, tables
+from k8sedu.publishing import previews, tables, tour
 from k8sedu.publishing.website import online
 from k8sedu.text.mathml import mathml
 from k8sedu.web.pages.execution import execute
@@ -240,6 +240,12 @@ def update_supporting_pages() -> None:
     tables.update(home().parent)
 
 
+def update_tours() -> None:
+    """Run the tour in both languages, and store its stills."""
+    for language in source.LANGUAGES:
+        _write_if_changed(tour.find_tour(language), tour.build_tour(language))
+
+
 def _write_if_changed(path: Path, text: str) -> None:
     if not path.is_file() or path.read_bytes() != text.encode():
         write_whole(path, text)
@@ -254,6 +260,8 @@ def main() -> int:
     problems = update(options.names or source.names(), runs=not options.no_run)
     if not options.names and not problems:
         update_supporting_pages()
+        if not options.no_run:
+            update_tours()
     sys.stderr.writelines(f"{line}\n" for line in problems)
     return 1 if problems else 0
 

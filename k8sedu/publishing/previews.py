@@ -58,7 +58,7 @@ def stills(lesson: Source, ran: Notebook) -> dict[str, list[Output]]:
         allowed = () if is_question_open else outputs[:fold_index]
         if re.search(r"\bserve\(", section.code):
             allowed = ()  # a served cluster runs in real time, so its picture varies
-        stills_by_cell[section.id] = [still for still in map(_extract_still, allowed) if still]
+        stills_by_cell[section.id] = [still for still in map(extract_still, allowed) if still]
         is_asked = "ask" in section.calls and not re.search(r"\bon=", section.code)
         is_question_open = (is_question_open or is_asked) and fold_index is None
     return stills_by_cell
@@ -109,7 +109,8 @@ def _render_choices(form: Form) -> str:
     return f"\n<ul>{items}</ul>" if items else ""
 
 
-def _extract_still(output: Mapping[str, Any]) -> Output | None:
+def extract_still(output: Mapping[str, Any]) -> Output | None:
+    """Return the picture of an output as an image that every viewer shows, if it has one."""
     data = output.get("data", {})
     if _is_marked(output):
         return _make_output(_read_html(output), join_text_field(data.get("text/plain", "")))
