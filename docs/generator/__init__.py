@@ -10,6 +10,7 @@ pictures are too large for that: they replace `<!-- make docs: gallery -->` only
 - `gallery`: runs the examples of `docs/gallery/` and draws their results
 - `api`, `commands`, `faults`, `steps`: the reference
 - `screenshot`: takes the picture of a slide in `docs/images/`
+- `record_lab`: records the lab that the READMEs show
 - `search`: makes the names in the reference searchable
 - `markdown`: tables, anchors and docstrings as Markdown
 """

@@ -21,7 +21,7 @@ from matplotlib.figure import Figure
 from matplotlib.text import Text
 
 from generator import api
-from generator.markdown import anchor, prose, table
+from generator.markdown import anchor, prose
 from k8sedu.raft.views.paper_figures.diagram import Picture
 from k8sedu.stage import Explorer, Player
 from k8sedu.stage.plots import charts
@@ -186,17 +186,17 @@ def overview() -> str:
     return "\n".join(parts)
 
 
-def figure_table(patterns: str) -> str:
-    """Return the titles and links of the stored figures with names such as `six-lease,etcd-*`."""
+def embed_figures(patterns: str) -> str:
+    """Return the stored figures with names such as `six-lease,etcd-*`, each below its title."""
     paths = (path for stem in patterns.split(",") for path in sorted(FIGURES.glob(f"{stem}.svg")))
-    rows = (_figure_row(path) for path in paths if not path.stem.endswith("-zh"))
-    return table(("what it shows", "file"), rows)
+    return "\n\n".join(_embed_figure(path) for path in paths if not path.stem.endswith("-zh"))
 
 
-def _figure_row(path: Path) -> tuple[str, str]:
+def _embed_figure(path: Path) -> str:
     title = re.findall(r"<title[^>]*>(.*?)</title>", path.read_text(encoding="utf-8"))[0]
     files = {path.name: path, "中文": path.with_stem(f"{path.stem}-zh")}
     links = (
         f"[{text}](../../figures/{file.name})" for text, file in files.items() if file.exists()
     )
-    return prose(unescape(title)), ", ".join(links)
+    text = prose(unescape(title))
+    return f"**{text}** ({', '.join(links)})\n\n![{text}](../../figures/{path.name})"

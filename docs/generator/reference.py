@@ -29,7 +29,7 @@ GENERATORS: dict[str, Callable[..., str]] = {
     "views": models.view_table,
     "tables": models.column_table,
     "graphs": models.graph_table,
-    "figures": gallery.figure_table,
+    "figures": gallery.embed_figures,
 }
 """The first word of a marker → the function that gets the second word, if there is one."""
 

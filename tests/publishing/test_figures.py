@@ -10,6 +10,7 @@ from xml.etree import ElementTree as ET
 import pytest
 
 from k8sedu.publishing import figures
+from k8sedu.stage.scenes.forms import LETTER
 
 ROOT = Path(__file__).parent.parent.parent
 FIGURES = figures.figures()
@@ -57,3 +58,18 @@ def test_a_failing_figure_leaves_the_old_one(tmp_path: Path) -> None:
     with pytest.raises(figures.FigureError):
         figures.update_figure(tmp_path / "a.svg", broken)
     assert (tmp_path / "a.svg").read_text() == "old"
+
+
+@pytest.mark.parametrize("readme", ["README.md", "README.zh.md"])
+def test_a_readme_has_legible_figures_in_its_language(readme: str) -> None:
+    """On a code host, a page is 830 px wide. Labels of 13 px must keep at least 9 px there."""
+    text = (ROOT / readme).read_text(encoding="utf-8")
+    names = re.findall(r"\]\(figures/(.*?)\)", text)
+    assert names
+    assert not re.search(r"^\|.*!\[", text, re.MULTILINE), "a table shrinks its pictures"
+    for name in names:
+        width = float(
+            ET.fromstring((ROOT / "figures" / name).read_bytes()).attrib["viewBox"].split()[2]
+        )
+        assert LETTER * 830 / width >= 9, name
+        assert name.endswith("-zh.svg") == (readme == "README.zh.md")

@@ -120,13 +120,13 @@ def situation() -> str:
     return raft.views.situation_figure(exam, answers=True).svg()
 
 
-def rollout() -> str:
+def rollout(language: str = "en") -> str:
     """Draw a cluster during a rolling update."""
     commands = [
         "at 0s create deployment web --image=web:1 --replicas=4",
         "at 10s set image deployment/web web=web:2",
     ]
-    return kube.simulate(commands, duration="15s").play().still("11.6s", language="en")
+    return kube.simulate(commands, duration="15s").play().still("11.6s", language=language)
 
 
 def pod() -> str:
@@ -180,6 +180,7 @@ FIGURES: dict[str, Draw] = {
     "manual-partition.svg": add_svg_title("Raft: a server returns with a higher term", partition),
     "manual-situation.svg": add_svg_title("Raft: five logs, and who can be elected", situation),
     "manual-rollout.svg": add_svg_title("Kubernetes: a rolling update", rollout),
+    "manual-rollout-zh.svg": add_svg_title("Kubernetes：滚动更新", partial(rollout, "zh")),
     "manual-pod.svg": add_svg_title("Kubernetes: the kubelet restarts a container", pod),
     "manual-controller.svg": add_svg_title(
         "Kubernetes: a controller replaces deleted Pods", controller
