@@ -11,6 +11,7 @@ pictures are too large for that: they replace `<!-- make docs: gallery -->` only
 - `api`, `commands`, `faults`, `steps`: the reference
 - `screenshot`: takes the picture of a slide in `docs/images/`
 - `record_lab`: records the lab that the READMEs show
+- `pages`: builds the manual and the live core path for the Pages workflow
 - `search`: makes the names in the reference searchable
 - `markdown`: tables, anchors and docstrings as Markdown
 """

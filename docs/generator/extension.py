@@ -24,6 +24,10 @@ LIST = re.compile(r"^<!-- navigation:? ?(.*) -->\n((?:- .*\n(?:  .*\n)*)+)", re.
 FIRST_LINK = re.compile(r"^- \[([^]]+)\]\(([^)]+)\.md\)", re.MULTILINE)
 FENCE = re.compile(r"(^(`{3,}).*?^\2$)", re.DOTALL | re.MULTILINE)
 LINK = re.compile(r"(?<!!)\[([^][]+)\]\((\.\./[^)#]+)(#[^)]*)?\)")
+COURSE_LINK = (
+    '**<a href="{}/index.html">Try the core path</a>** in your browser, with nothing to install.'
+)
+"""Only the published manual has a course beside it; see pages.py."""
 
 
 def expanded(text: str) -> str:
@@ -62,12 +66,16 @@ def _read(app: Sphinx, name: str, source: list[str]) -> None:
     folder, _, page = name.partition("/")
     if folder == "gallery" and page in gallery.PAGES and app.config.gallery_pictures:
         source[0] = gallery.illustrated(page, Path(app.outdir))
+    if name == "index" and app.config.course_folder:
+        title, _, body = source[0].partition("\n")
+        source[0] = f"{title}\n\n{COURSE_LINK.format(app.config.course_folder)}\n{body}"
     source[0] = expanded(with_files(source[0], docs / f"{name}.md", docs))
 
 
 def setup(app: Sphinx) -> None:
     """Register the extension. `-D gallery_pictures=0` builds the site without running examples."""
     app.add_config_value("gallery_pictures", default=True, rebuild="env")
+    app.add_config_value("course_folder", default="", rebuild="env")
     app.add_lexer("csv", TextLexer)  # GitHub knows this language, and Pygments does not
     app.connect("source-read", _read)
     app.connect("build-finished", redirects.write_pages)
