@@ -13,7 +13,7 @@ from k8sedu.kube import proxy
 from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.sim.network import Network
 from k8sedu.stage.animation.document import Frame
-from k8sedu.stage.rendering.svg import still
+from k8sedu.stage.rendering.svg import FONT, still
 from k8sedu.stage.scenes.forms import PHONE
 from k8sedu.stage.widgets.player import Player
 
@@ -100,7 +100,11 @@ def draw_sheet(language: str) -> str:
         top += max(map(_read_height, row))
     width = COLUMNS * column_width - GAP
     size = f'width="{width}" height="{top}"'
-    opening_tag = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {top}" {size}>'
+    # By its role and its fonts, `k8sedu figures` knows the file as one that it may replace.
+    opening_tag = (
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {top}" {size}'
+        f' role="img" font-family="{FONT}">'
+    )
     return "\n".join([opening_tag, f'<rect {size} fill="white"/>', *parts, "</svg>\n"])
 
 
