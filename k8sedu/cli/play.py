@@ -145,7 +145,8 @@ def _suggest_follow(context: click.Context, files: list[str]) -> click.UsageErro
 @click.option(
     "--view",
     help=(
-        "Which view to show, for systems with several: members, leases or txn of an etcd cluster;"
+        "Which view to show, for systems with several: terms or messages of Raft;"
+        " members, messages, leases or txn of an etcd cluster;"
         " trees or txn of its store; cluster, scaling, ordinals, trees, scheduling, terms or"
         " routing of a Kubernetes cluster."
     ),

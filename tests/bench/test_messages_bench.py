@@ -25,8 +25,8 @@ RUNS: dict[str, Callable[[], Trace]] = {
     "a few writes to etcd": lambda: etcd.simulate(
         "at 3s put a 1; at 4s crash leader; at 7s put a 2"
     ),
-    "four busy seconds of etcd": lambda: etcd.simulate(duration=min(BUSY_MS, 4_000), clients=2),
-    "a busy etcd run": lambda: etcd.simulate(duration=BUSY_MS, clients=2),
+    "four busy seconds of etcd": lambda: etcd.simulate(duration_ms=min(BUSY_MS, 4_000), clients=2),
+    "a busy etcd run": lambda: etcd.simulate(duration_ms=BUSY_MS, clients=2),
 }
 WIDER_BOUNDS = {"a few writes to etcd": 3.0, "four busy seconds of etcd": 6.5}
 """The default animation of etcd has one step for each write, and the diagram one for each message.

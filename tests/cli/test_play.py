@@ -285,7 +285,7 @@ def test_a_view_that_there_is_not_is_told() -> None:
     """If a run does not have the requested view, the exit code is 1; if it has only one view, the
     option is invalid and the exit code is 2.
     """
-    Path("a.scenario").write_text(SCENARIO)
+    Path("a.scenario").write_text("system mesos\nduration_ms 1000\n")
     assert call("a.scenario", "--no-open", "--view", "leases").exit_code == 2
     Path("b.scenario").write_text("system etcd\nsize 1\nduration_ms 100\n")
     result = call("b.scenario", "--no-open", "--view", "routing")

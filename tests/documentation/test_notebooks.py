@@ -118,11 +118,18 @@ def test_every_lesson_is_there_in_both_languages() -> None:
         ]
 
 
-@pytest.mark.parametrize("law", [outputs, old_ids], ids=lambda law: law.__name__)
 @pytest.mark.parametrize("path", WRITTEN_FILES, ids=file_id)
-def test_the_notebook_keeps_the_law(path: Path, law: Any) -> None:
-    """Lectures and homework contain no outputs, and their cells have IDs."""
-    assert law(cells_of(path)) == []
+def test_the_cells_have_ids(path: Path) -> None:
+    """Otherwise each save would change the file."""
+    assert old_ids(cells_of(path)) == []
+
+
+@pytest.mark.parametrize(
+    "path", [path for path in WRITTEN_FILES if path.stem != "toolkit"], ids=file_id
+)
+def test_the_notebook_stores_no_outputs(path: Path) -> None:
+    """Lectures and homework have none. The tour has generated stills, which its own test checks."""
+    assert outputs(cells_of(path)) == []
 
 
 @pytest.mark.parametrize("path", EVERY_FILE, ids=file_id)

@@ -244,7 +244,7 @@ def test_the_run_of_the_drf_lab_plays() -> None:
 @pytest.mark.parametrize(
     ("verb", "arguments", "sentence"),
     [
-        ("play", {"view": "elction"}, "expected one of election, terms; did you mean 'election'?"),
+        ("play", {"view": "elction"}, "one of election, terms, messages; did you mean 'election'?"),
         ("play", {"view": "votes"}, "did you mean to_networkx('votes')?"),
         ("play", {"start_ms": 5}, "did you mean 'start'?"),
         ("play", {"start": 300, "end": 200}, "expected a moment before the end at 200 ms"),
