@@ -9,6 +9,7 @@ Left out: heartbeats and votes, which change nothing in the picture.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from copy import copy
 from typing import Any, NamedTuple
 
 from k8sedu.etcd.run_frames import BATCH_US, ClusterFrame, MemberFrame, cluster_frame_of
@@ -34,6 +35,7 @@ from k8sedu.trace import Step, Trace
 POWER = frozenset({"crash", "restart"})
 """If these happen to several members at one instant, they are one event."""
 CLIENT_KINDS = frozenset({"client_request", "client_reply", "client_gives_up"})
+CHECKPOINT_STEPS = 256
 _NO_REQUESTS = ("watch ", "progress", "bye")
 
 
@@ -79,11 +81,38 @@ class History:
         """Member → the numbers of records and of snapshots in its WAL."""
         self._request: Request | None = None
         self._applied_us = 0
-        for step in trace:
+        self._checkpoints: list[History] = []
+        """Copies that have read only the beginning of the run, in the order of their steps."""
+        self._read_steps(0)
+
+    def after(self, trace: Trace, fork_us: int) -> History:
+        """Return the history of a run that is the same before `fork_us`, without reading it all."""
+        checkpoints = [past for past in self._checkpoints if past._step.time_us < fork_us]
+        if not checkpoints:
+            return History(trace, self.member)
+        history = checkpoints[-1]._copy()
+        history.trace = trace
+        history._checkpoints = checkpoints
+        history._read_steps(history._step.index + 1)
+        return history
+
+    def _read_steps(self, first: int) -> None:
+        for step in self.trace.steps[first:]:
             self._save_database(step.time_us)
             self._step = step
             self._add_step(cluster_frame_of(step))
-        self._save_database(trace.duration_us)
+            if step.index % CHECKPOINT_STEPS == 0:
+                self._checkpoints.append(self._copy())
+        self._save_database(self.trace.duration_us)
+
+    def _copy(self) -> History:
+        history = copy(self)
+        history.beats = [*self.beats]
+        history.commits = self.commits.copy()
+        history._disks = {**self._disks}
+        history._records = {**self._records}
+        history._checkpoints = []
+        return history
 
     def _change(self, event: str, actor: str, **fields: Any) -> None:
         """Add a beat with these fields of the moment. A batch of entries shares one beat."""

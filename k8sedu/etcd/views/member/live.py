@@ -36,7 +36,7 @@ class LiveFilm(NamedTuple):
     """The film of a lab, which is continued after each action."""
 
     document: Document
-    member: str
+    history: History
     pitch: float
     is_busy: bool
     """Whether clients write by themselves, so that the lab cannot stop at each write."""
@@ -46,13 +46,14 @@ class LiveFilm(NamedTuple):
         """Draw a whole run."""
         history = read_history(trace, member)
         pitch = max(measure_commands(history.beats), MIN_PITCH)
-        return cls(_draw_from(history, 0, pitch, is_busy=is_busy), member, pitch, is_busy)
+        return cls(_draw_from(history, 0, pitch, is_busy=is_busy), history, pitch, is_busy)
 
     def after(self, trace: Trace, fork_us: int) -> LiveFilm:
         """Return the film of a run that is the same before `fork_us`."""
-        rest = _draw_from(History(trace, self.member), fork_us, self.pitch, is_busy=self.is_busy)
+        history = self.history.after(trace, fork_us)
+        rest = _draw_from(history, fork_us, self.pitch, is_busy=self.is_busy)
         document = splice_films(self.document, rest, kept=self.document.steps_before(fork_us))
-        return self._replace(document=document)
+        return self._replace(document=document, history=history)
 
 
 def _draw_from(history: History, from_us: int, pitch: float, *, is_busy: bool) -> Document:

@@ -142,6 +142,12 @@ class Commits:
         """Begin without entries."""
         self._entries: set[tuple[int, int]] = set()
 
+    def copy(self) -> Commits:
+        """Return the same entries, to which others can be added independently."""
+        commits = Commits()
+        commits._entries = {*self._entries}
+        return commits
+
     def add(self, node: MemberFrame, *, after: int) -> None:
         """Note the entries beyond an index that a member knows to be committed."""
         log = node["log"]
