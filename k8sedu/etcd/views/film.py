@@ -46,6 +46,7 @@ RANGE_ARGUMENTS = {
     "terms": TIMES,
     "leases": TIMES,
     "requests": TIMES,
+    "messages": TIMES,
 }
 """View → the arguments that select a part of the run."""
 

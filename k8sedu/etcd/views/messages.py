@@ -23,6 +23,7 @@ from k8sedu.raft.views.messages.flights import Flight, list_flights
 from k8sedu.raft.views.messages.wording import Content, Wording
 from k8sedu.sim.kinds import Kind
 from k8sedu.stage.animation.document import Document
+from k8sedu.stage.animation.excerpts import retitle_film
 from k8sedu.stage.scenes.parts import Names
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.stage.signatures import PageTheme, animation
@@ -42,6 +43,7 @@ def message_film(
     only: Names | None = None,
     start_ms: float = 0,
     end_ms: float | None = None,
+    title: str | Words | None = None,
     language: str | None = None,
     theme: PageTheme = "auto",
 ) -> Document:
@@ -56,7 +58,8 @@ def message_film(
         LifelineError: `only` has an unknown name.
     """
     wording = EtcdWording(trace, list_flights(trace))
-    return replace(build_film(wording, only, start_ms, end_ms), language=language, theme=theme)
+    film = replace(build_film(wording, only, start_ms, end_ms), language=language, theme=theme)
+    return retitle_film(film, title) if title else film
 
 
 class EtcdWording(Wording):
