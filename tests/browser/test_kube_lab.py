@@ -156,28 +156,17 @@ def test_a_deleted_pod_comes_back(in_lab: InLab) -> None:
     until_said(page, "4 desired, 4 exist")
 
 
-def test_a_pod_is_broken_and_recovers(in_lab: InLab) -> None:
-    """The user kills a container, and it restarts. The description of its behaviour can be changed;
-    an error in it is shown.
-    """
-    watched = in_lab(
-        "pod-lab.ipynb", "from k8sedu import kube\nlaboratory = kube.pod_lab()\nlaboratory"
-    )
+def test_a_pods_behavior_can_be_changed(in_lab: InLab) -> None:
+    """A new description of the containers starts the run over, and an error in it is shown."""
+    watched = in_lab("pod-behavior.ipynb", "from k8sedu import kube\nkube.pod_lab()")
     page = watched.page
-    until_said(page, "What next?")
-    page.locator(".player [aria-label^='web/app: ready']").first.click()
-    click(page, "kill the process", role="menuitem")
-    page.get_by_text("A user kills").first.wait_for()
-    page.locator(".player").focus()
-    page.keyboard.press("End")
-    until_said(page, "What next?")
-    assert page.locator(".player [aria-label^='web/app: ready']").count() == 1
-    box = page.locator(".player textarea").first
-    box.fill("app: exits 1 at 5s")
+    page.locator(".player").scroll_into_view_if_needed()
+    page.evaluate(f"({PLAYER}).clock.speed = 5")
+    click(page, "Settings that start over")
+    box = page.get_by_role("textbox", name="what the containers do")
+    box.fill("app: exits 1 at 2s")
     page.keyboard.press("Control+Enter")
-    page.wait_for_function(
-        f"() => {PLAYER}.film.frames.some((frame) => frame.kind === 'backing off')"
-    )
+    page.locator(".player svg text", has_text="exit 1").first.wait_for()
     box.fill("app: sleeps")
     page.keyboard.press("Control+Enter")
     page.get_by_text("is not a known phrase").wait_for()

@@ -130,6 +130,10 @@ class EtcdWording(Wording):
         if error := find_error(Frozen(answer)):
             reason = say("{n} answers with an error.", "{n} 返回了错误。", **values)
             return Content((error,), "vermillion", reason)
+        if "closed" in answer:  # the last message of a watch has only a cause, and no revision
+            reason = say("{n} closes the watch of {c}.", "{n} 关闭了 {c} 的监视。", **values)
+            cause = answer["closed"].removeprefix("etcdserver: ")
+            return Content((Words("watch closed", "监视已关闭"), cause), "vermillion", reason)
         clauses = _word_result(answer)
         step = flight.end_step
         is_local = step is not None and step.detail.get("command", "").endswith(SERIALIZABLE)
