@@ -73,6 +73,24 @@ SPACED_OPERATOR = re.compile(
 """Group 1 is what may be a string or a regular expression, which keeps its spaces. Group 2 is an
 operator, which loses them: `x = "a + b"` becomes `x="a + b"`.
 """
+STYLE_WORDS = {
+    "^": "var(--",
+    "|": "background:",
+    "?": "border",
+    "&": "height:",
+    "~": "width:",
+    "Q": "display:",
+    "Z": "padding",
+    "X": "position:",
+    "W": "font-size:",
+    "§": "grid-template-columns:",
+    "¶": "pointer-events:",
+    "°": "justify-content:",
+    "±": "white-space:",
+    "¬": "-radius:",
+    "¤": "color:",
+}
+"""A character that the style sheet does not use → the frequent word that it replaces in a page."""
 
 
 @cache
@@ -152,6 +170,7 @@ def _bundle_player(*, has_controls: bool = True) -> str:
     script = re.sub(r"(?<=_STYLE = `)[^`]*", lambda rules: _tighten_style(rules[0]), script)
     # `let` is shorter, and a correct script runs the same way with it.
     script = re.sub(r"^(for \()?const ", r"\1let ", script, flags=re.MULTILINE)
+    script = re.sub(r";(?=\s*\})", "", script)  # the last statement of a block needs no semicolon
     script = SPACED_OPERATOR.sub(r"\1\2", script)
     script = NEEDLESS_BREAK.sub("", script)
     # The style sheet is escaped for a JavaScript template literal.
@@ -160,7 +179,11 @@ def _bundle_player(*, has_controls: bool = True) -> str:
     # expanded again in the browser.
     css = re.sub(r"calc\(([\d.]+)\*var\(--u\)\)", r"\1U", css)
     expand = r'.replace(/(?<=[ :,(])([\d.]+)U/g,"calc($1*var(--u))")'
-    return f"const STYLE = `{css}`{expand};\n{script}"
+    words = {sign: word for sign, word in STYLE_WORDS.items() if sign not in css}
+    for sign, word in words.items():
+        css = css.replace(word, sign)
+    restore = f".replace(/./g,c=>({json.dumps(words, separators=(',', ':'))})[c]??c)"
+    return f"const STYLE = `{css}`{restore}{expand};\n{script}"
 
 
 def _write_color_variables(theme: Theme) -> str:
