@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.views.picture.moments import Moment
+from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words, as_bilingual, say
 from k8sedu.sim.outcomes import name_outcome
 from k8sedu.stage.scenes.forms import Period
@@ -31,7 +32,7 @@ NOTE_KINDS = {
     "hangs": Note(Words("hangs", "卡死"), "vermillion"),
     "oom": Note(as_bilingual("OOMKilled"), "vermillion", leans_left=True),
     "sigkill": Note(as_bilingual("SIGKILL"), "vermillion"),
-    "Evicted": Note(Words("evicted", "被驱逐"), "vermillion", leans_left=True),
+    "Evicted": Note(POD_LOOKS["Evicted"].words, "vermillion", leans_left=True),
     "line": Note(as_bilingual("{line}"), "ink", leans_left=True),
     "sigterm": Note(as_bilingual("SIGTERM"), "orange"),
     "prestop": Note(as_bilingual("preStop"), "orange"),

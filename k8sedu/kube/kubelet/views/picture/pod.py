@@ -18,6 +18,7 @@ from k8sedu.kube.kubelet.views.picture.states import Amount, describe_readiness,
 from k8sedu.kube.kubelet.views.picture.texts import choose_text, measure_text
 from k8sedu.kube.kubelet.views.picture.volumes import draw_network, draw_volumes
 from k8sedu.kube.kubelet.views.reasons import count_restarts
+from k8sedu.kube.views.looks import NODE_LOOKS
 from k8sedu.language import Words, as_bilingual, join_with_commas, say
 from k8sedu.stage.layout.text_styles import body_right, body_text, bold_text, muted_text
 from k8sedu.stage.scenes.box import Box
@@ -26,7 +27,7 @@ from k8sedu.stage.scenes.shapes import Group, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.trace import Frozen
 
-DELETED = Words("deleted", "已删除")
+DELETED = NODE_LOOKS["deleted"].words
 WORD_WIDTH = 32.0
 """The room for the word "Pod" before a name."""
 

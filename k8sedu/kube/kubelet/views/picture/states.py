@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from k8sedu.kube.kubelet.views.beat_context import MEBIBYTE
-from k8sedu.kube.views.looks import Paint
+from k8sedu.kube.views.looks import POD_LOOKS, Paint
 from k8sedu.language import Words, say
 from k8sedu.stage.scenes.motion import Countdown, Number, Ramp
 from k8sedu.trace import Frozen, Step, Trace
@@ -30,10 +30,10 @@ class State(NamedTuple):
 STATES = {
     "waiting": State(Words("not started", "未启动"), EMPTY, is_dashed=True),
     "pulling": State(Words("pulling the image", "正在拉取镜像"), EMPTY, is_dashed=True),
-    "no image": State(Words("no image", "没有镜像"), FAILED, is_dashed=True),
+    "no image": State(POD_LOOKS["ImagePullBackOff"].words, FAILED, is_dashed=True),
     "initializing": State(Words("running", "运行中"), PALE),
-    "unready": State(Words("not ready", "未就绪"), PALE),
-    "ready": State(Words("ready", "就绪"), SOLID),
+    "unready": State(POD_LOOKS["Running"].words, PALE),
+    "ready": State(POD_LOOKS["Ready"].words, SOLID),
     "prestop": State(Words("preStop hook", "preStop 钩子"), ENDING),
     "last": State(Words("stops last", "最后停止"), ENDING),
     "stopping": State(Words("grace period", "宽限期"), ENDING),
@@ -153,9 +153,9 @@ def describe_state(container: Frozen, time_us: int) -> list[Words | Countdown]:
 
 def _describe_exit(container: Frozen) -> list[Words | Countdown]:
     if container.reason == "OOMKilled":
-        return [Words("OOMKilled", "OOMKilled")]
+        return [POD_LOOKS["OOMKilled"].words]
     if container.kind == "init" and not container.exit_code:
-        return [Words("completed", "已完成")]
+        return [POD_LOOKS["Completed"].words]
     return [
         say("exited with code {n}", "已退出，退出码 {n}", n=container.exit_code),
         say("exit {n}", "退出码 {n}", n=container.exit_code),
