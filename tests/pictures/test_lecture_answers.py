@@ -96,7 +96,7 @@ EVIDENCE = {
         "which outage lasts longest": {
             "A third of the pages": ["4,000 lost", "400 lost"],
             "has none": ["8 ready endpoints", "| 0 ready endpoints", "10,200 lost"],
-            "is replaced": ["1 ready endpoint", "10,200 lost", "7,040 lost"],
+            "almost six minutes": ["1 ready endpoint", "10,200 lost", "7,040 lost"],
         },
     },
     "workloads": {
