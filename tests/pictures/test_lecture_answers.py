@@ -6,12 +6,12 @@ one shows the answer to its heading.
 
 from __future__ import annotations
 
+import ast
 import json
 from collections.abc import Iterator
 
+import matplotlib.pyplot as plt
 import pytest
-from IPython.core.interactiveshell import InteractiveShell
-from IPython.utils.capture import capture_output
 from support.picture_laws import broken, said
 
 from k8sedu.slides import catalogue
@@ -154,21 +154,20 @@ show. The last entry below a heading is the last sentence of its walkthrough.
 def run_walkthroughs(name: str) -> Iterator[tuple[str, Document]]:
     """Run all cells of a lecture, and yield each animation with its heading."""
     cells = json.loads(catalogue.find_deck_notebook(name).read_text("utf-8"))["cells"]
-    shell = InteractiveShell.instance()
+    variables = {}
     heading = ""
-    try:
-        for cell in cells:
-            source = "".join(cell["source"])
-            if cell["cell_type"] == "markdown":
-                heading = source if source.startswith("## ") else heading
-                continue
-            with capture_output():
-                result = shell.run_cell(source)
-            result.raise_error()
-            if isinstance(result.result, Player):
-                yield heading, result.result.film.lecture or result.result.film
-    finally:
-        InteractiveShell.clear_instance()
+    for cell in cells:
+        source = "".join(cell["source"])
+        if cell["cell_type"] == "markdown":
+            heading = source if source.startswith("## ") else heading
+            continue
+        result = None
+        for statement in ast.parse(source).body:
+            run = eval if isinstance(statement, ast.Expr) else exec
+            result = run(ast.unparse(statement), variables)
+        plt.close("all")
+        if isinstance(result, Player):
+            yield heading, result.film.lecture or result.film
 
 
 @pytest.mark.parametrize("name", EVIDENCE)
