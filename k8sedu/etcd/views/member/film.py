@@ -17,14 +17,12 @@ from k8sedu.etcd.views.member.layout import Sheet, choose_pitch
 from k8sedu.etcd.views.member.moments import spell_entry
 from k8sedu.etcd.views.member.parts import PARTS, ROWS
 from k8sedu.etcd.views.member.scene import Picture
-from k8sedu.etcd.views.requests.film import SLIDE_WIDTH
 from k8sedu.etcd.views.source import scenario_text
 from k8sedu.language import Words, say
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Jump, Legend, Mark
 from k8sedu.stage.animation.lecture import defer_lecture
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form, Staging
-from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.stage.signatures import PageTheme, animation
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
@@ -211,11 +209,9 @@ def measure_commands(beats: Iterable[Beat]) -> float:
 
 
 def _make_point(history: History, position: int, beat: Beat) -> Point:
-    """A slide has one caption, which includes the sentence if that fits."""
-    headline, sentence = narrate(beat, history.commits)
-    caption = say("**{h}.** {s}", "**{h}。**{s}", h=headline, s=sentence)
-    if widest(caption) > SLIDE_WIDTH:
-        caption = say("**{h}.**", "**{h}。**", h=headline)
+    """A slide's caption has one line, so it is the headline without the sentence."""
+    headline = narrate(beat, history.commits).headline
+    caption = say("**{h}.**", "**{h}。**", h=headline)
     is_about_peer = beat.event == "snapshot" and beat.actor != history.member
     role = "detail" if is_about_peer else ROLES.get(beat.event, "detail")
     return Point(position, role, caption, beat.event)
