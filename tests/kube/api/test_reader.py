@@ -7,7 +7,7 @@ import warnings
 
 import pytest
 from click.testing import CliRunner
-from hypothesis import HealthCheck, given, settings
+from hypothesis import HealthCheck, example, given, settings
 from hypothesis import strategies as st
 from support.applications import CLIENT, FAULTS, NODE, SHOP
 
@@ -137,6 +137,7 @@ def test_an_ignored_field_or_file_is_reported(tmp_path):
     ),
     has_namespace=st.booleans(),
 )
+@example(names=["storage class", "selector"], has_namespace=False)
 def test_no_two_entry_points_contradict_each_other(tmp_path_factory, names, has_namespace):
     """Those that schedule agree on Pending, and those that route on whether a client succeeds."""
     text = SHOP
@@ -149,7 +150,8 @@ def test_no_two_entry_points_contradict_each_other(tmp_path_factory, names, has_
         verdict = kube.simulate(folder, duration_s=6, frames=False).verdict("shop")
         placed = scheduler.simulate(objects=folder, duration="1s").where("place")
         routed = service.simulate(objects=folder, duration="1s").to_dataframe("connections")
-    is_pending = verdict.stopped_at == "scheduler"
+    # A certain fault of the Service is reported before a StorageClass that a cloud may provide.
+    is_pending = "scheduler" not in verdict.passed
     assert (invoke("kube", "schedule", folder).exit_code == 1) == is_pending
     assert is_pending != any("shop" in step.detail.task for step in placed)
     if not is_pending:
