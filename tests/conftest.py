@@ -151,14 +151,20 @@ def _current_defaults() -> Iterator[None]:
         yield
 
 
+@pytest.fixture(autouse=True)
+def _no_open_figures() -> Iterator[None]:
+    """Close the figures of a test, because Matplotlib warns from the 21st open figure on."""
+    yield
+    if "matplotlib.pyplot" in sys.modules:
+        sys.modules["matplotlib.pyplot"].close("all")
+
+
 @pytest.fixture(scope="module", autouse=True)
 def _no_leftovers() -> Iterator[None]:
     """Clean up after a test file. Which file comes next depends on slow.txt and on the workers."""
     yield
     if "ipywidgets" in sys.modules:  # it keeps each open widget, with its whole film
         sys.modules["ipywidgets"].Widget.close_all()
-    if "matplotlib.pyplot" in sys.modules:  # it warns from the 21st open figure on
-        sys.modules["matplotlib.pyplot"].close("all")
     # After a kernel has failed to start, nbclient's event loop still collects signals. A later
     # test's Ctrl-C would then stop the next notebook.
     if threading.current_thread() is threading.main_thread():
