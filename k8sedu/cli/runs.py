@@ -315,9 +315,11 @@ def _run_workload(text: str, name: str, manager: str) -> Trace:
         DEFAULT_MANAGER,
     )
     scenario_lines = ["" if _SYSTEM_LINE.fullmatch(line) else line for line in scenario_lines]
-    # All managers share the vocabulary of the system "workload".
-    plan = scenario.parse("\n".join([*scenario_lines, "system workload"]), where=name)
-    return _run_under_manager(plan._replace(system=manager or manager_name), reading.workload)
+    system = manager or manager_name
+    # All managers share the vocabulary of the system "workload", and Borg has more lines.
+    vocabulary = "borg" if system == "borg" else "workload"
+    plan = scenario.parse("\n".join([*scenario_lines, f"system {vocabulary}"]), where=name)
+    return _run_under_manager(plan._replace(system=system), reading.workload)
 
 
 def _run_under_manager(plan: Scenario, workload: Workload | None) -> Trace:

@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from k8sedu.cli import main, play
-from k8sedu.cli.runs import SYSTEMS, player_of
+from k8sedu.cli.runs import SYSTEMS, player_of, run_of
 from k8sedu.course.managers import MANAGERS
 
 SCENARIO = "system raft\nsize 3\nseed 7\nduration_ms 700\nat 400 crash n1\n"
@@ -175,6 +175,15 @@ def test_managers_play_a_scenario(system: str) -> None:
     )
     Path("a.scenario").write_text(f"system {system}\nseed 6\nduration_ms 4000\n")
     assert json.loads(call("a.scenario", "--no-open", "--json").stdout)["digest"] != told["digest"]
+
+
+def test_a_workload_under_borg_takes_borgs_own_lines() -> None:
+    """The other managers have no such line, and say so."""
+    text = "duration 2s\nmachine m1 cpu=4\njob web cpu=1\nat 500 submit report cpu=1\n"
+    Path("a.workload").write_text(text)
+    assert call("a.workload", "--no-open").exit_code == 0
+    assert "report/0" in run_of(Path("a.workload"))[-1].frame.tasks
+    assert "unknown fault 'submit'" in call("a.workload", "--manager", "mesos").stderr
 
 
 def test_a_workload_is_played_by_the_manager_that_is_named() -> None:
