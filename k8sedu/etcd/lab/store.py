@@ -104,6 +104,8 @@ class Laboratory(ScriptLab):
         """The scenario, and the parts of the command that the control "do" runs."""
         self.revision = 0
         """The revision at which "do" reads or compacts; 0 reads the newest one."""
+        self._listed_lines: dict[int, tuple[Moment, ListedLine]] = {}
+        """The last step of a command → the moment of that step, and the command as it is listed."""
         trace = self._replay.run(tuple(lines))
         super().__init__(trace, opens_us=trace.duration_us)
 
@@ -137,10 +139,17 @@ class Laboratory(ScriptLab):
 
     def list_line(self, line: LineRecord) -> ListedLine:
         """Return a command without a time, and with etcd's answer as its outcome."""
+        step = line.steps[-1]
+        moment = self._story.moments[step]
+        # Each action lists all commands, and most of them have not changed since the last one.
+        if step not in self._listed_lines or self._listed_lines[step][0] is not moment:
+            self._listed_lines[step] = moment, self._describe_line(line, moment)
+        return self._listed_lines[step][1]
+
+    def _describe_line(self, line: LineRecord, moment: Moment) -> ListedLine:
         *earlier, last = list_outcomes(self.trace.system, line)
         if not last.is_futile:
-            answer = narrate_moment(self._story.moments[line.steps[-1]]).title
-            last = last._replace(text=as_bilingual(answer))
+            last = last._replace(text=as_bilingual(narrate_moment(moment).title))
         return ListedLine(line.time_us, line.text, (*earlier, last))
 
     def list_task_controls(self) -> dict[str, str]:

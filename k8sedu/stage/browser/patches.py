@@ -1,5 +1,5 @@
-"""Send a lab's next film as a patch: the frames that the browser has are kept, and only the rest is
-encoded. `js/patches.js` applies it.
+"""Send a lab's next film as a patch: the frames and script lines that the browser has are kept, and
+only the rest is encoded. `js/patches.js` applies it.
 
 The rest is encoded like a film of its own, with tables that continue those of the kept frames. So
 the patched film is an ordinary encoded film, which a page can store.
@@ -9,11 +9,15 @@ Left out: patches of the film for slides, which has only about ten steps.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
+from itertools import takewhile
+from operator import eq
 from typing import NamedTuple
 
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.animation.pacing import stops
+from k8sedu.stage.animation.script_panel import ListedLine
 from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.browser.encoding import (
     Encoder,
@@ -77,6 +81,10 @@ def next_film(
     tail["stops"] = _compute_tail_stops(before.json["stops"][kept_count - 1], film, kept_count)
     tail["poster"] = min(before.json["poster"], len(film.frames) - 1)
     patch = {"kept": kept_count, "tables": sizes._asdict(), "rest": tail}
+    if before.film.script and film.script:
+        kept_lines = _count_shared_lines(before.film.script.lines, film.script.lines)
+        patch["kept_lines"] = kept_lines
+        tail["script"]["lines"] = film.script.lines[kept_lines:]
     json = _apply_patch(before.json, patch)
     phone = None
     if phone_film is not None and before.phone is not None:
@@ -84,6 +92,11 @@ def next_film(
         json["phone"] = phone.json
         patch["phone"] = phone_patch or {"kept": 0, "rest": phone.json}
     return Encoded(film, json, before.sizes[:kept_count] + encoder.sizes, phone), patch
+
+
+def _count_shared_lines(old: Sequence[ListedLine], new: Sequence[ListedLine]) -> int:
+    """Return how many lines at the beginning of a script have not changed."""
+    return sum(takewhile(bool, map(eq, old, new)))
 
 
 def _compute_tail_stops(
@@ -109,4 +122,8 @@ def _apply_patch(json: dict[str, Json], patch: dict[str, Json]) -> dict[str, Jso
     # The tail's timing begins one frame earlier than its frames (see `_compute_tail_stops`).
     timing = json["stops"][: kept_count - 1] + tail["stops"]
     icons = json["icons"] | tail["icons"]
-    return {**tail, **tables, "frames": frames, "stops": timing, "icons": icons}
+    patched = {**tail, **tables, "frames": frames, "stops": timing, "icons": icons}
+    if "kept_lines" in patch:
+        lines = json["script"]["lines"][: patch["kept_lines"]] + tail["script"]["lines"]
+        patched["script"] = tail["script"] | {"lines": lines}
+    return patched

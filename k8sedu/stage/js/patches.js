@@ -3,7 +3,7 @@
 
 /**
  * @typedef {Record<string, any>} Film an encoded film
- * @typedef {{kept: number, tables: Record<string, number>, rest: Film, phone?: Patch, base?: number}} Patch
+ * @typedef {{kept: number, kept_lines?: number, tables: Record<string, number>, rest: Film, phone?: Patch, base?: number}} Patch
  * @typedef {(...values: any[]) => void} Listener
  * @typedef {object} Model
  * @property {(name: string) => any} get
@@ -21,7 +21,7 @@ const PHONE_PX = 600;
  * @param {Patch} patch
  * @returns {Film}
  */
-export function patched(film, { kept, tables, rest, phone }) {
+export function patched(film, { kept, kept_lines: keptLines, tables, rest, phone }) {
   if (!kept) return rest;
   /** @type {Film} */
   const next = {
@@ -32,6 +32,9 @@ export function patched(film, { kept, tables, rest, phone }) {
   };
   for (const [name, size] of Object.entries(tables)) {
     next[name] = film[name].slice(0, size).concat(rest[name]);
+  }
+  if (keptLines) {
+    next.script = { ...rest.script, lines: film.script.lines.slice(0, keptLines).concat(rest.script.lines) };
   }
   if (phone) next.phone = patched(film.phone, phone);
   return next;

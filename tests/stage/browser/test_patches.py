@@ -7,6 +7,7 @@ from random import Random
 
 import pytest
 
+from k8sedu import etcd
 from k8sedu.language import Words
 from k8sedu.stage import Circle, Document, Frame, Group, Label, Mark, Player, Scene
 from k8sedu.stage.animation.document import LazyFrames
@@ -144,3 +145,17 @@ def test_close_ups_get_their_phone_layout_with_the_film(monkeypatch):
     assert "phone" not in player.document["close_ups"]["dots"]
     player._handle_browser_message(player, {"whole": "phone", "is_phone": True}, [])
     assert "phone" in player.document["close_ups"]["dots"]
+
+
+def test_a_patch_has_only_the_script_lines_that_have_changed():
+    """The browser keeps the earlier lines, also after an undo."""
+    lab = etcd.lab(["put a 1", "put b 2"])
+    for act, texts, sent_count in (
+        (lambda: lab.run("delete missing"), ["put a 1", "put b 2", "delete missing"], 1),
+        (lambda: lab.press("undo"), ["put a 1", "put b 2"], 0),
+        (lambda: lab.run("get a at 99"), ["put a 1", "put b 2", "get a at 99"], 1),
+    ):
+        act()
+        assert len(lab.patch["rest"]["script"]["lines"]) == sent_count
+        assert [line.text for line in lab.document["script"]["lines"]] == texts
+        assert lab.document["script"] == encode(lab.film)["script"]
