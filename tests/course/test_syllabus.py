@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from functools import reduce
+from importlib.resources import files
 from pathlib import Path
+
+import pytest
 
 from k8sedu.course.syllabus import (
     CORE_LESSONS,
@@ -44,6 +48,16 @@ def test_a_ready_laboratory_can_be_called() -> None:
             assert callable(reduce(getattr, lesson.laboratory.split("."), k8sedu)), (
                 lesson.laboratory
             )
+
+
+@pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.name)
+def test_the_table_names_a_lab_that_the_lesson_opens(lesson) -> None:
+    """Only a lesson without a lab has an empty cell."""
+    source = (files("k8sedu.course") / "sources" / f"{lesson.name}.md").read_text("utf-8")
+    if lesson.laboratory:
+        assert ".".join(lesson.laboratory.split(".")[-2:]) + "(" in source
+    else:
+        assert not re.search(r"\.\w*lab\(", source)
 
 
 def test_each_lesson_but_the_map_has_a_system() -> None:
