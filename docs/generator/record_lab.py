@@ -1,46 +1,60 @@
-"""Record the Raft lab in use, for both READMEs.
+"""Record a task of the first lesson being solved in its lab, for both READMEs.
 
     PYTHONPATH=docs python -m generator.record_lab
 
-A browser clicks through a saved lab, so the recording is not one of the reproducible `figures/`.
+A browser clicks through the lesson's live page, so the recording is not one of the reproducible
+`figures/`. Building the pages takes several minutes.
 """
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from io import BytesIO
 from pathlib import Path
 
 from PIL import Image, ImageDraw
 from playwright.sync_api import Locator, Page
 
-import k8sedu
-from k8sedu import raft
+from k8sedu.course.lessons import home
+from k8sedu.language import Words
 from k8sedu.markup.browser import chromium, create_browser_folder
 
 IMAGES = Path(__file__).parent.parent / "images"
 FILES = {"en": "lab.gif", "zh": "lab-zh.gif"}
-PLAYER = "[...document.querySelectorAll('div')].find((element) => element.k8sedu).k8sedu"
-CLOCK = f"{PLAYER}.clock"
+LESSON = "01_raft_election.ipynb"
+LAB = "#healthy .k8sedu-film > div"
+CLOCK = f"document.querySelector('{LAB}').k8sedu.clock"
+PLAY = Words("Play", "播放")
+SOLVED = Words("Solved", "已完成")
+TIME_OUT = Words("time out now", "立刻超时")
+FOLLOWER = Words("n2, follower", "n2，跟随者")
 PATIENCE_MS = 300_000
-CRASH_US = 300_000
-STEP_US = 15_000
-STEP_MS = 400
-PAUSE_MS = 1_600
+FRAME_MS = 200
+PAUSE_MS = 1_400
 POINTER = ((0, 0), (0, 22), (6, 17), (10, 26), (14, 24), (10, 16), (17, 16))
 
 
 class Recording:
-    """The screenshots of a paused lab, each with the time for which it is shown."""
+    """The screenshots of a lab, each with the time for which it is shown."""
 
     def __init__(self, page: Page) -> None:
-        """Begin without a screenshot."""
+        """Take over the lab's clock, so that a busy machine records the same pace."""
         self.page = page
+        self.lab = page.locator(f"{LAB} .player")
         self.frames: list[Image.Image] = []
         self.durations_ms: list[int] = []
+        # A lab is drawn only once it is near the window.
+        page.locator("#healthy").scroll_into_view_if_needed()
+        self.lab.evaluate("(lab) => lab.scrollIntoView({block: 'center', behavior: 'instant'})")
+        page.evaluate(
+            f"() => {{ const clock = {CLOCK};"
+            " clock.advanceByHand = clock.advance; clock.advance = () => {}; }"
+        )
 
     def capture(self, duration_ms: int, pointed_at: Locator | None = None) -> None:
         """Add a screenshot. It has no pointer, so draw one on the given element."""
-        lab = self.page.locator(".player").first.bounding_box()
+        lab = self.lab.bounding_box()
         frame = Image.open(BytesIO(self.page.screenshot(clip=lab))).convert("RGB")
         if pointed_at and lab and (target := pointed_at.bounding_box()):
             left = target["x"] + 0.6 * target["width"] - lab["x"]
@@ -55,53 +69,64 @@ class Recording:
         target.hover()
         self.capture(PAUSE_MS, target)
         target.click()
+        self.page.mouse.move(0, 0)
 
-    def seek(self, time_us: float) -> None:
-        """Pause the lab at this time."""
-        self.page.evaluate(
-            f"() => {{ {CLOCK}.pause(); {PLAYER}.seek(() => {CLOCK}.seek({time_us})); }}"
-        )
-
-    def play(self, start_us: int, end_us: float) -> None:
-        """Show a period with each of its steps, however busy this machine is."""
-        steps_us = self.page.evaluate(f"[...{CLOCK}.film.times]")
-        times_us = {*range(start_us, int(end_us), STEP_US), end_us}
-        times_us.update(time_us for time_us in steps_us if start_us < time_us < end_us)
-        for time_us in sorted(times_us):
-            self.seek(time_us)
-            self.capture(STEP_MS)
+    def watch(self, duration_ms: int) -> None:
+        """Let this much of the reader's time pass."""
+        for _ in range(duration_ms // FRAME_MS):
+            self.page.evaluate(f"{CLOCK}.advanceByHand({FRAME_MS})")
+            self.page.wait_for_timeout(FRAME_MS)
+            self.capture(FRAME_MS)
 
     def save(self, path: Path) -> None:
-        """Write the screenshots as a GIF that repeats."""
-        first, *others = self.frames
-        first.save(path, save_all=True, append_images=others, duration=self.durations_ms, loop=0)
+        """Write the screenshots as a GIF that repeats. It opens with the result, which is all that
+        a reader sees who has turned animations off. One palette keeps the file small.
+        """
+        width, height = self.frames[0].size
+        samples = self.frames[::5]
+        sheet = Image.new("RGB", (width, height * len(samples)))
+        for row, frame in enumerate(samples):
+            sheet.paste(frame, (0, row * height))
+        palette = sheet.quantize(255, Image.Quantize.MEDIANCUT)
+        *others, result = (
+            frame.quantize(palette=palette, dither=Image.Dither.NONE) for frame in self.frames
+        )
+        durations_ms = [self.durations_ms[-1], *self.durations_ms[:-1]]
+        result.save(path, save_all=True, append_images=others, duration=durations_ms, loop=0)
 
 
-def record_crash(page: Page) -> Recording:
-    """Crash the leader with a click, and watch the election that follows."""
+def record_task(page: Page, language: str) -> Recording:
+    """Let the lab run, make n2 time out, and watch it win and the task being checked."""
     recording = Recording(page)
-    page.wait_for_function(f"() => {CLOCK}.time > 200000")
-    recording.seek(CRASH_US)
-    recording.click(page.get_by_role("button", name="n5").first)
-    page.locator(".script li code", has_text="crash n5").wait_for()
-    page.wait_for_function(f"() => {CLOCK}.time > {CRASH_US} && !{CLOCK}.busy")
-    recording.play(CRASH_US, page.evaluate(f"{CLOCK}.time"))
+    lab = recording.lab
+    recording.click(lab.get_by_role("button", name=PLAY.in_(language), exact=True))
+    recording.watch(2_200)
+    recording.click(lab.get_by_role("button", name=FOLLOWER.in_(language)).first)
+    recording.click(page.get_by_role("menuitem", name=TIME_OUT.in_(language)))
+    lab.locator(".script li code", has_text="timeout n2").wait_for()
+    recording.watch(6_400)
+    lab.get_by_text(SOLVED.in_(language)).first.wait_for()
     recording.capture(2 * PAUSE_MS)
     return recording
 
 
-def record_lab(language: str) -> None:
-    """Save the lab as a page with its own Python, and record it."""
-    k8sedu.language(language)
-    with create_browser_folder() as folder:
-        path = raft.lab().save(folder / "lab.html")
-        with chromium() as browser:
-            page = browser.new_page(viewport={"width": 1000, "height": 800})
-            page.set_default_timeout(PATIENCE_MS)
-            page.goto(path.as_uri())
-            record_crash(page).save(IMAGES / FILES[language])
+def build_page(path: Path, language: str) -> None:
+    """Write the lesson as a page with its own Python."""
+    options = ["--live", "--language", language, "--output", str(path)]
+    subprocess.run([sys.executable, "-m", "k8sedu", "page", home() / LESSON, *options], check=True)
+
+
+def record_lab(path: Path, language: str) -> None:
+    """Record the lab on this page."""
+    with chromium() as browser:
+        page = browser.new_page(viewport={"width": 1000, "height": 900})
+        page.set_default_timeout(PATIENCE_MS)
+        page.goto(path.as_uri())
+        record_task(page, language).save(IMAGES / FILES[language])
 
 
 if __name__ == "__main__":
-    for code in FILES:
-        record_lab(code)
+    with create_browser_folder() as folder:
+        for code in FILES:
+            build_page(folder / f"{code}.html", code)
+            record_lab(folder / f"{code}.html", code)

@@ -142,7 +142,7 @@ def test_headline_figures_come_from_the_accuracy_page(page: Path) -> None:
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("README.md", 1_277),
+        ("README.md", 1_219),
         ("CONTRIBUTING.md", 1_200),
     ],
 )
@@ -153,7 +153,7 @@ def test_a_page_stays_short(name: str, words: int) -> None:
 
 def test_the_chinese_readme_stays_short() -> None:
     """Chinese has no spaces between words, so its characters count."""
-    assert len(CHINESE_README.read_text(encoding="utf-8")) <= 5_163
+    assert len(CHINESE_README.read_text(encoding="utf-8")) <= 5_126
 
 
 def test_the_changelog_begins_with_this_version() -> None:

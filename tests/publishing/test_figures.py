@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from itertools import filterfalse
 from pathlib import Path
 from xml.etree import ElementTree as ET
@@ -10,12 +11,13 @@ from xml.etree import ElementTree as ET
 import pytest
 
 from k8sedu.publishing import figures
-from k8sedu.stage.scenes.forms import LETTER
 
 ROOT = Path(__file__).parent.parent.parent
 FIGURES = figures.figures()
+PAGE_PX = 830
+SPACE_PX = 6
 OF_THE_SIX_SUBJECTS = re.compile(
-    r"(six-.*|raft-(election|takeover)|etcd-(revision-and-key|two-trees|term-and-revision|lease)"
+    r"(six-.*|readme-.*|raft-(election|takeover)|etcd-(revision-and-key|two-trees|term-and-revision|lease)"
     r"|borg-preemption|kube-(cycle|preemption)|service-(modes|request|endpoint-pod)"
     r"|manual-(walkthrough|explained|slide)|guide-walkthrough)(-zh)?\.svg"
 )
@@ -60,16 +62,37 @@ def test_a_failing_figure_leaves_the_old_one(tmp_path: Path) -> None:
     assert (tmp_path / "a.svg").read_text() == "old"
 
 
+def _list_letter_sizes(element: ET.Element, size: float, scale: float) -> Iterator[float]:
+    """Yield the height of each text in px. `size` and `scale` are those of the element's parent."""
+    size = float(element.get("font-size", size))
+    for factor in re.findall(r"scale\(([\d.]+)", element.get("transform", "")):
+        scale *= float(factor)
+    if element.tag.endswith(("}text", "}tspan")) and (element.text or "").strip():
+        yield size * scale
+    for child in element:
+        yield from _list_letter_sizes(child, size, scale)
+
+
 @pytest.mark.parametrize("readme", ["README.md", "README.zh.md"])
 def test_a_readme_has_legible_figures_in_its_language(readme: str) -> None:
-    """On a code host, a page is 830 px wide. Labels of 13 px must keep at least 9 px there."""
+    """On a code host, a page is 830 px wide. Every label has at least 12 px there."""
     text = (ROOT / readme).read_text(encoding="utf-8")
     names = re.findall(r"\]\(figures/(.*?)\)", text)
     assert names
     assert not re.search(r"^\|.*!\[", text, re.MULTILINE), "a table shrinks its pictures"
     for name in names:
-        width = float(
-            ET.fromstring((ROOT / "figures" / name).read_bytes()).attrib["viewBox"].split()[2]
-        )
-        assert LETTER * 830 / width >= 9, name
+        root = ET.fromstring((ROOT / "figures" / name).read_bytes())
+        scale = min(float(root.attrib["width"]), PAGE_PX) / float(root.attrib["viewBox"].split()[2])
+        assert round(min(_list_letter_sizes(root, 16, scale)), 2) >= 12, name
         assert name.endswith("-zh.svg") == (readme == "README.zh.md")
+
+
+@pytest.mark.parametrize("suffix", [".svg", "-zh.svg"])
+def test_the_columns_of_the_readme_stand_side_by_side(suffix: str) -> None:
+    """Both fit the page with a space between them, and their tops are level."""
+    left, right = (
+        ET.fromstring((ROOT / "figures" / f"readme-{side}{suffix}").read_bytes()).attrib
+        for side in ("left", "right")
+    )
+    assert int(left["width"]) + SPACE_PX + int(right["width"]) <= PAGE_PX
+    assert abs(int(left["height"]) - int(right["height"])) <= 2

@@ -93,7 +93,7 @@ def preemption(language: str) -> str:
 
 
 def journey(language: str) -> str:
-    """Draw the scheduler's step in the journey of the README's Pod."""
+    """Draw the scheduler's step in the journey of a Pod."""
     commands = [
         "at 0s taint node node-1 gpu=yes:NoSchedule",
         "at 0s run db --image=db:1",

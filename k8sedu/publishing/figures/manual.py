@@ -1,4 +1,4 @@
-"""Figures of the README and the manual. Each shows the result of an example on its page."""
+"""Figures of the manual. Each shows the result of an example on its page."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from k8sedu.stage.plots import charts
 from k8sedu.stage.widgets.player import Player
 
 README_WIDTH = 680
-"""At this width, the animation and the commands below it fit on the first screen of a laptop."""
+"""At this width, an animation leaves room for text on the first screen of a laptop."""
 ELECTION = (
     Say(
         Words(
@@ -73,7 +73,7 @@ def moving_election(language: str = "en") -> str:
 
 
 def moving_walkthrough(language: str) -> str:
-    """Export the walkthrough that opens the README as an animated SVG."""
+    """Export the walkthrough that opens the manual as an animated SVG."""
     run = raft.simulate("at 0 timeout n1; at 350ms crash n1", size=3, duration="800ms")
     return _export_animated_svg(run.walkthrough(ELECTION, language=language), language)
 
@@ -120,13 +120,18 @@ def situation() -> str:
     return raft.views.situation_figure(exam, answers=True).svg()
 
 
-def rollout(language: str = "en") -> str:
-    """Draw a cluster during a rolling update."""
+def simulate_rollout() -> Trace:
+    """Return the rolling update of the guide to workloads."""
     commands = [
         "at 0s create deployment web --image=web:1 --replicas=4",
         "at 10s set image deployment/web web=web:2",
     ]
-    return kube.simulate(commands, duration="15s").play().still("11.6s", language=language)
+    return kube.simulate(commands, duration="15s")
+
+
+def rollout(language: str = "en") -> str:
+    """Draw a cluster during a rolling update."""
+    return simulate_rollout().play().still("11.6s", language=language)
 
 
 def pod() -> str:

@@ -68,7 +68,7 @@ def election_strip(language: str) -> str:
 
 
 def takeover_strip(language: str) -> str:
-    """Draw the same election in two wide pictures, for the top of the README."""
+    """Draw the same election in two wide pictures."""
     title = Words(
         "When a leader crashes, the others elect a new one", "领导者崩溃后，其余服务器选出新领导者"
     )
