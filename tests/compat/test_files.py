@@ -26,6 +26,7 @@ from compat.stored import Answers, name_of, stored
 from k8sedu import etcd, use_defaults
 from k8sedu.cli import main
 from k8sedu.course import lessons, managers
+from k8sedu.kube.apiserver.handling.requests import Place
 from k8sedu.kube.sim.serving.etcd_persistence import PersistentStore
 from k8sedu.kube.sim.serving.served import ServedCluster
 from k8sedu.kube.sim.settings import Settings
@@ -45,6 +46,12 @@ MARKS = {
     ),
     "0.7.0/programs/03_classes.py": pytest.mark.needs("sandbox"),
     "0.7.0/programs/07_four_classes.py": pytest.mark.needs("sandbox"),
+    "0.8.0/programs/03_term.py": pytest.mark.needs("sandbox"),
+    "0.8.0/programs/04_collected.py": pytest.mark.needs("sandbox"),
+    "0.8.0/programs/05_part.py": (pytest.mark.needs("sandbox"), pytest.mark.nightly),
+    # Program 07 repeats the same actions in the usual run.
+    "0.8.0/programs/06_lab_controls.py": pytest.mark.nightly,
+    "0.8.0/programs/08_recipes.py": pytest.mark.nightly,
 }
 """A stored file → what its tests need."""
 
@@ -138,6 +145,27 @@ def test_a_served_cluster_comes_back_from_its_folder(file: Path, answers: Answer
     ]
     uids = {found["metadata"]["uid"] for found in objects}
     answers.compare(file, [(folder / "token").read_text().strip(), names, sorted(uids)])
+
+
+@each("kube-data/*/volumes")
+def test_a_served_cluster_keeps_the_files_on_its_volumes(file: Path, answers: Answers) -> None:
+    """The Pod `web` has a claim at `/data`, and reads the file that it wrote before the restart."""
+    store = PersistentStore(Path(shutil.copytree(file.parent, "data")))
+    try:
+        with ServedCluster(Settings(nodes=3, system_objects=True), store=store) as cluster:
+            pod = Place(cluster.live.cluster.catalog.of_kind("v1", "Pod"), "default", "web")
+            output = cluster.run(pod, "", ["cat", "/data/page"])
+    finally:
+        store.stop()
+    answers.compare(file, "".join(piece.text for piece in output.pieces))
+
+
+@each("etcd-data/*/member/release.json")
+def test_a_served_member_keeps_its_release(file: Path, answers: Answers) -> None:
+    """A folder names the release of etcd that wrote it, which outlasts another default."""
+    folder = Path(shutil.copytree(file.parents[1], "data"))
+    with use_defaults("0.7.0"), etcd.serve(folder=folder) as gateway:
+        answers.compare(file, ask(gateway.url, "maintenance/status", {})["version"])
 
 
 def ask(url: str, path: str, data: Any) -> Any:

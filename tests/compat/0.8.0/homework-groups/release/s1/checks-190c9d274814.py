@@ -1,0 +1,2 @@
+def majority(size):
+    return size // 2 + 1
