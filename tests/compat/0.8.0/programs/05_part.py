@@ -1,4 +1,4 @@
-"""A part of `core` is graded again from its record, and its released notebook loads its checks."""
+"""A part of `core` is graded again from its record, and its released notebook finds its checks in the package."""
 
 import contextlib
 import csv
