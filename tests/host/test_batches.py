@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import random
+import sys
 import threading
 import warnings
 from concurrent.futures import Executor, Future
 from contextlib import nullcontext
 from types import SimpleNamespace
 
+import numpy as np
 import pytest
 
 from k8sedu.host import batches
@@ -146,3 +148,16 @@ def test_no_workers_start_for_short_work(monkeypatch):
     )
     call_with(dict, range(3), workers=2)
     assert requests == [{"workers": 1, "runs": 2}]
+
+
+def test_calls_need_no_global_generator_of_numpy(monkeypatch):
+    """NumPy loads that module only when a program uses it."""
+    monkeypatch.delitem(sys.modules, "numpy.random", raising=False)
+    assert call_with(dict, [1]) == [{"n": 1}]
+
+
+def test_another_bit_generator_of_numpy_causes_no_warning(monkeypatch):
+    """Only the default one has a state in the legacy format."""
+    monkeypatch.setitem(sys.modules, "numpy.random", np.random.RandomState(np.random.PCG64(0)))
+    with warnings.catch_warnings(action="error"):
+        assert call_with(dict, [1]) == [{"n": 1}]

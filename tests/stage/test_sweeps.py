@@ -20,9 +20,10 @@ import pandas as pd
 import pytest
 
 from k8sedu import raft, service, sweep
+from k8sedu.defaults import get_defaults, set_defaults, use_defaults
 from k8sedu.host import batches
 from k8sedu.host.batches import SweepError
-from k8sedu.limits import LimitError
+from k8sedu.limits import TRIALS, LimitError
 
 WITHOUT_FORK = """
 import multiprocessing, os
@@ -330,3 +331,19 @@ def test_a_run_is_refused_among_other_results() -> None:
     """Thousands of runs would fill the memory."""
     with pytest.raises(SweepError, match="returns a run"):
         sweep(lambda: {"size": 1, "run": raft.simulate(size=1, duration="1ms")})
+
+
+def test_a_setting_can_have_as_many_values_as_the_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+    """One more is refused."""
+    monkeypatch.setattr(TRIALS, "most", 2)
+    assert len(sweep(dict, n=[1, 2], workers=1)) == 2
+    with pytest.raises(LimitError, match="n has more than 2 values"):
+        sweep(pytest.fail, n=[1, 2, 3])
+
+
+def test_a_worker_takes_the_defaults_of_the_caller() -> None:
+    """This worker has chosen others when it started."""
+    executor = ThreadPoolExecutor(1, initializer=set_defaults, initargs=("0.8.0",))
+    with use_defaults("0.7.0"), executor:
+        table = sweep(lambda: get_defaults().etcd, executor=executor)
+    assert table.result.tolist() == ["3.5.1"]

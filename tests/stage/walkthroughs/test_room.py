@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.stage import Label, Line, Rect
+from k8sedu.stage import Icon, Label, Line, Rect
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.footprints import list_footprints
 from k8sedu.stage.walkthroughs.room import Room, sample_line
@@ -144,3 +144,78 @@ def test_a_tall_box_is_no_row_of_a_table():
         room, Anchor(Box(270, 100, 60, 33)), Anchor(Box(270, 200, 60, 20)), has_opposite=False
     )
     assert not route.is_detour
+
+
+def price_above(*shapes):
+    """Return the price of the place above the target. Texts take all other places."""
+    room = make_room(*shapes)
+    for text in [(0, 0, 600, 143), (0, 0, 269, 400), (330, 0, 270, 400), (0, 186, 600, 214)]:
+        room.reserve(Box(*text))
+    price, place = room.find_place(TARGET, 50, 20)
+    assert place == ABOVE
+    return price
+
+
+def test_the_prices_of_a_place_add_up():
+    """They are for its distance, its stem, what it covers, and the card on which it stands."""
+    dot = Rect("dot", 280, 160, 1, 1, fill="bad")
+    card = Rect("card", 200, 50, 200, 126, stroke="ink")
+    crossing = price_above(Line("edge", 200, 176, 400, 176)) - 10
+    assert crossing > 0
+    assert price_above(dot) == pytest.approx(10 + 50 + 1.2)
+    assert price_above(card) == 10 + crossing + 90
+    assert price_above(dot, card) == pytest.approx(price_above(card) + 50 + 1.2)
+
+
+def test_a_note_covers_neither_a_text_nor_an_icon():
+    """It may cover a bar."""
+    shapes = Label("text", 300, 160, "x"), Icon("icon", 300, 160, "bolt")
+    assert not any(make_room(shape).can_write(ABOVE) for shape in shapes)
+    assert make_room(Rect("bar", *ABOVE, fill="bad")).can_write(ABOVE)
+
+
+@pytest.mark.parametrize(
+    ("above", "place"),
+    [(Box(300, 80, 0, 0), (329, 70, 50, 20)), (Box(0, 80, 600, 0), (410, 238, 50, 20))],
+)
+def test_a_note_moves_along_a_side_before_it_moves_away(above, place):
+    """Texts take the middle of each side. It prefers the right, or the bottom."""
+    room = make_room()
+    for text in (above, Box(420, 200, 0, 0), Box(180, 200, 0, 0), Box(300, 320, 0, 0)):
+        room.reserve(text)
+    price, box = room.find_place(Box(200, 100, 200, 200), 50, 20)
+    assert box == pytest.approx(place)
+    assert price == pytest.approx(10 + 0.4 * (8 + 10 / 2))
+
+
+@pytest.mark.parametrize(("other_y", "y"), [(163, 210), (150, 170)])
+def test_the_text_of_an_arrow_is_nearer_to_it_than_to_another_arrow(other_y, y):
+    """Otherwise, it goes to the other side. The other arrow is the longer one."""
+    room = make_room()
+    room.take_arrow(sample_line((0, other_y), (600, other_y)))
+    room.take_arrow(sample_line((252, 200), (348, 200)))
+    assert room.find_place(Box(300, 200, 0, 0), 50, 20)[1] == (275, y, 50, 20)
+
+
+def test_an_arrow_pays_for_each_point_on_the_card_of_something_else():
+    """The card of either end is free."""
+    room = make_room(Rect("card", 0, 0, 99, 99, stroke="ink"))
+    points = [(50, 50), (99, 99), (100, 99)]
+    assert room.price_trespass(points, [TARGET, ABOVE]) == 2 * 2
+    assert room.price_trespass(points, [TARGET, Box(9, 9, 9, 9)]) == 0
+
+
+def test_the_grid_continues_above_the_paper():
+    """A note may stand there."""
+    room = make_room()
+    room.reserve(Box(0, -5, 1, 1))
+    assert [y for y in range(-9, 9) if not room.is_free((0, y))] == [-6, -5, -4]
+
+
+def test_a_line_takes_only_the_cells_that_it_runs_through():
+    """An arrow of a note also takes those within 4 px."""
+    room = make_room(Line("slope", 2, 2, 3.5, 3.5))
+    cells = [(x, y) for x in range(0, 12, 3) for y in range(0, 12, 3)]
+    assert [cell for cell in cells if not room.is_free(cell)] == [(0, 0), (3, 3)]
+    room.take_arrow([(31, 31)])
+    assert [y for y in range(20, 50) if not room.can_write(Box(31, y, 0, 0))] == [*range(27, 36)]

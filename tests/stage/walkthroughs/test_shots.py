@@ -8,9 +8,13 @@ import pytest
 from support.picture_laws import said
 from support.tiny_film import draw_server, make_film, make_frame
 
-from k8sedu import K8sEduError, Say
-from k8sedu.stage import Label, StateRow, walk_through
+from k8sedu import K8sEduError, Say, limits
+from k8sedu.stage import Frame, Label, Scene, StateRow, walk_through
+from k8sedu.stage.scenes.axis import TimeAxis
 from k8sedu.stage.scenes.parts import Parts
+from k8sedu.stage.walkthroughs.places import Place
+from k8sedu.stage.walkthroughs.script import make_cue
+from k8sedu.stage.walkthroughs.shots import plan_shots
 
 SHAPES = (
     *draw_server("n1", 100, 100),
@@ -171,3 +175,156 @@ def test_an_arrow_to_a_part_means_all_of_it():
     film = make_film(make_frame(0, shapes=shapes), parts=PARTS)
     (frame,) = walk_through(film, [Say("So.", note={"servers -> values": ""})]).frames
     assert frame.scene.description[-1].text.en == "Arrow from servers to values"
+
+
+def plan(*sentences, shapes=SHAPES, phone=SHAPES, parts=PARTS, cue=None):
+    """Return the shots of sentences at one moment."""
+    forms = {"page": shapes, "slide": shapes, "phone": phone}
+    frames = {name: [make_frame(0, shapes=forms[name])] for name in forms}
+    film = make_film(*frames["page"], parts=parts)
+    places = [Place(0, 0, cue=cue)] * len(sentences)
+    return list(plan_shots(film, sentences, places, lambda form, _: frames[form.name]))
+
+
+def list_hidden(shots):
+    return [" ".join(name.text for name in shot.hidden) for shot in shots]
+
+
+@pytest.mark.parametrize(
+    ("show", "has_title"), [("all", False), ("title", True), ("all, title", True)]
+)
+def test_the_title_must_be_asked_for_by_name(show, has_title):
+    """A headline would compete with the sentence."""
+    (shot,) = plan(Say("So.", show=show))
+    assert ("title" in shot.visible) == has_title
+
+
+def test_a_part_is_there_from_the_start_if_it_is_first_hidden():
+    """Other sentences may stand between its `hide` and its `show`."""
+    first, *_ = plan(Say("A"), Say("B", hide="values"), Say("C"), Say("D", show="values"))
+    assert "values" in first.visible
+
+
+def test_a_sentence_knows_the_next_later_moment():
+    """A sentence at the same moment has the same step."""
+    film = make_film(0)
+    places = [Place(0, time_us) for time_us in (0, 0, 5)]
+    shots = plan_shots(film, [Say("So.")] * 3, places, lambda *_: film.frames)
+    assert [shot.next_us for shot in shots if shot.is_sentence] == [5, 5, None]
+
+
+@pytest.mark.parametrize("hide", ["servers", "all, servers"])
+def test_a_part_stays_dismissed_while_another_can_do_without_it(hide):
+    """The values are usually drawn on the servers."""
+    parts = replace(PARTS, needs={"values": "servers"}, detachable={"values": ""})
+    *_, last = plan(
+        Say("A", show="servers"), Say("B", hide=hide), Say("C", show="values"), parts=parts
+    )
+    assert last.visible == {"values"}
+
+
+def test_an_error_blames_no_hidden_part_that_the_missing_one_can_do_without():
+    """The values can also be drawn on the timeline."""
+    ids = {**PARTS.ids, "timeline": "axis"}
+    parts = Parts(ids, needs={"values": "servers"}, detachable={"values": "timeline"})
+    with pytest.raises(K8sEduError, match=r"add show='values'$"):
+        plan(Say("So.", show="timeline", hide="servers", focus="values"), parts=parts)
+    with pytest.raises(K8sEduError, match=r"hide='servers' also hides values$"):
+        plan(Say("So.", show="servers", hide="servers", focus="values"), parts=parts)
+
+
+@pytest.mark.parametrize(
+    ("hide", "notes", "hidden"),
+    [
+        ("tea, n2", ["tea, n2 and values", "up", "up again"], ""),
+        ("again", ["tea, n2", "tea, n2 and values", "up"], ""),
+        ("up", ["tea, n2", "tea, n2 and values", "up again"], ""),
+        ("n2", ["tea, n2", "tea, n2 and values", "up", "up again"], "n2"),
+        ("values", ["tea, n2", "tea, n2 and values", "up", "up again"], ""),
+    ],
+)
+def test_hide_means_a_whole_note_then_a_part_or_label_and_last_words_of_a_note(hide, notes, hidden):
+    """The text of a note may have commas."""
+    texts = {"n1": "tea, n2", "N1": "tea, n2 and values", "n1@now": "up", "N1@now": "up again"}
+    _, shot = plan(Say("A", note=texts, keep=True), Say("B", hide=hide))
+    assert [note.text.en for note in shot.notes] == notes
+    assert list_hidden([shot]) == [hidden]
+
+
+@pytest.mark.parametrize(
+    ("directions", "hidden"),
+    [
+        ([{}, {"hide": "n1"}, {"hide": "n2"}, {"show": "N1"}], ["", "n1", "n1 n2", "n2"]),
+        ([{"hide": "green tea"}, {"show": "green"}], ["green tea", ""]),
+        ([{}, {"show": "green"}], ["green", ""]),
+        ([{}, {"show": "server"}], ["server", ""]),
+        ([{}, {"show": "n1"}, {"show": "n1"}], ["n1", "", ""]),
+        ([{"hide": "n1"}, {"hide": "crash"}, {"show": "crash"}], ["n1", "n1 crash", "n1"]),
+    ],
+)
+def test_a_label_is_hidden_until_its_first_show_or_from_its_hide(directions, hidden):
+    """Any of its names shows it again. The cue of a step can be hidden, too."""
+    shapes = (*SHAPES, Label("drink", 9, 300, "green tea"), Label("kind", 9, 350, "server"))
+    sentences = (Say("So.", **options) for options in directions)
+    assert list_hidden(plan(*sentences, shapes=shapes, cue=make_cue("crash n1", 0))) == hidden
+
+
+def test_a_kept_note_stays_while_any_form_has_its_target():
+    """It counts toward the limit of later sentences."""
+    first = Say("A", note={"tea": "hot"}, keep=True)
+    assert all(shot.notes for shot in plan(first, Say("B"), phone=()))
+    notes = {"n1" + ", n2" * count: "x" for count in range(limits.NOTES.most)}
+    with pytest.raises(K8sEduError, match="sentence 2: the number of its notes"):
+        plan(first, Say("B", note=notes))
+
+
+def test_a_focus_can_name_some_words_of_a_label():
+    """The name of a hidden part means only a label that has no other words."""
+    shapes = Label("node/a", 9, 9, "green tea"), Label("node/b", 9, 99, "values")
+    for focus in ("green", "values"):
+        (shot,) = plan(Say("So.", show="servers", focus=focus), shapes=shapes)
+        assert [name.text for name in shot.highlighted] == [focus]
+    with pytest.raises(K8sEduError, match="add show='values'"):
+        plan(Say("So.", show="servers", focus="values"), shapes=[Label("node", 9, 9, "two values")])
+
+
+def test_a_focus_can_name_the_words_of_its_cue():
+    """The walkthrough itself may write them. Other words must be in the picture."""
+    cue = make_cue("crash leader", 0)
+    (shot,) = plan(Say("So.", focus="leader"), cue=cue)
+    assert shot.highlighted == ()
+    with pytest.raises(K8sEduError, match="shows no 'follower'"):
+        plan(Say("So.", focus="follower"), cue=cue)
+
+
+def test_a_sentence_can_hide_a_label_of_the_sentence_before_or_of_a_phone():
+    """Its own page has neither."""
+    frames = make_frame(0), make_frame(1, shapes=SHAPES), make_frame(2)
+    talk = walk_through(make_film(*frames), ["A", Say("B", at=1), Say("C", at=2, hide="tea")])
+    assert list_labels(talk.frames)[-3:] == ["n1 n2 tea", "n1 n2", ""]
+    assert list_hidden(plan(Say("So.", hide="tea"), shapes=())) == ["tea"]
+
+
+@pytest.mark.parametrize("key", ["n1, tea", "n1, 5ms"])
+def test_a_kept_note_leaves_with_any_of_its_targets(key):
+    """A moment leaves with the time axis."""
+    scene = Scene(shapes=SHAPES, axis=TimeAxis(0, 9000, 0, 400, 0, 300))
+    film = make_film(
+        Frame(0, "", "", scene), parts=Parts({"servers": "node", "values": "value|axis"})
+    )
+    sentences = [Say("A", note={key: "hot"}, keep=True), Say("B", hide="values")]
+    assert list_labels(walk_through(film, sentences).frames) == ["hot n1 n2 tea", "n1 n2"]
+
+
+def test_a_part_that_is_shown_but_empty_gets_no_advice_to_show_it():
+    """The error lists what the picture has instead."""
+    with pytest.raises(K8sEduError, match=r"expected one of servers, n1, n2$"):
+        plan(Say("So.", show="all", note={"values": "x"}), shapes=SHAPES[:4], phone=())
+
+
+def test_a_new_focus_waits_for_its_sentence():
+    """The way to it highlights nothing."""
+    film = make_film(make_frame(0, shapes=SHAPES))
+    places = [Place(0, 0), Place(0, 5)]
+    _, way, _ = plan_shots(film, [Say("A"), Say("B", focus="n1")], places, lambda *_: film.frames)
+    assert (way.focus, way.names) == ((), [])

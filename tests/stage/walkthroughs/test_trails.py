@@ -29,3 +29,17 @@ def test_the_last_messages_are_those_that_were_sent_last(step, ids):
     frames = [make_frame(0, shapes=[old]), make_frame(1, shapes=[old, send("new", 1000)])]
     frames += [make_frame(9)] * 40
     assert [line.id for line in draw_last_trails(frames, step)] == ids
+
+
+def test_no_later_message_is_taken_for_the_last_one():
+    """The search ends at the first frame."""
+    assert draw_last_trails([make_frame(0), make_frame(1, shapes=[send("new", 1000)])], 0) == []
+
+
+def test_an_arrow_has_the_color_of_its_message_and_is_fainter():
+    """It is also thinner than the outline of the message."""
+    token = send("vote", 0)
+    (line,) = draw_current_trails(make_frame(0, shapes=[token]).scene, 0)
+    assert line.stroke == token.fill
+    assert line.opacity < token.opacity
+    assert line.width < token.width
