@@ -62,7 +62,7 @@ class _Client:
         )
 
 
-def tell(lines: Iterable[str], *, seed: int = 0) -> Trace:
+def tell(lines: str | Iterable[str], *, seed: int = 0) -> Trace:
     """Run a story and return its trace, which `kube.apiserver.views.play` shows as a film.
 
     >>> trace = tell(
@@ -75,10 +75,14 @@ def tell(lines: Iterable[str], *, seed: int = 0) -> Trace:
     ... )
     >>> [(step.kind, step.actor, step.detail.code) for step in trace]
     [('create', 'ann', 201), ('read', 'ben', 200), ('update', 'ann', 200), ('conflict', 'ben', 409)]
+    >>> len(tell("ann create web replicas=3"))  # a text is read line by line
+    1
 
     Raises:
         StoryError: a line is not a request; the message has its number.
     """
+    if isinstance(lines, str):
+        lines = lines.splitlines()
     story = _Story([line.strip() for line in lines], seed)
     for number, line in enumerate(story.lines, 1):
         if line and not line.startswith("#"):
