@@ -19,18 +19,20 @@ from k8sedu.stage.walkthroughs.places import Place
 from k8sedu.stage.walkthroughs.pointing import point_at
 from k8sedu.stage.walkthroughs.shots import Shot
 
-PARTS = Parts({"servers": "node", "values": "value"}, things={r"node/(n\d)/name": "node/{}"})
+PARTS = Parts(
+    {"servers": "node", "values": "value"}, things={r"node/(n\d)/name": "(node|timer)/{}"}
+)
 SHAPES = (
     *draw_server("n1", 100, 100),
     *draw_server("n2", 300, 100),
-    Rect("node/n1/timer", 100, 300, 9, 9),
+    Rect("timer/n1", 100, 300, 9, 9),
     Line("link", 134, 100, 266, 100),
     Rect("cell", 400, 190, 40, 20, stroke="ink"),
     Label("value", 402, 200, "tea", anchor="start"),
     Icon("sign", 388, 200, "bolt"),
 )
 SCENE = Scene(shapes=SHAPES, description=(StateRow("All is well"),), card_width=0)
-N1 = "node/n1/box node/n1/name node/n1/timer"
+N1 = "node/n1/box node/n1/name timer/n1"
 N2 = "node/n2/box node/n2/name"
 TEA = "cell value sign"
 SHOT = Shot(Place(0, 0), Words("So.", "So."), frozenset())

@@ -11,7 +11,7 @@ from k8sedu.stage.scenes.parts import Parts
 from k8sedu.stage.walkthroughs.hiding import hide_names
 from k8sedu.stage.walkthroughs.names import Picture
 
-PARTS = Parts({"servers": "node"}, things={r"node/(n\d)/name": "node/{}|axis"})
+PARTS = Parts({"servers": "node"}, things={r"node/(n\d)/name": "(node|lane)/{}|axis"})
 BOX = Rect("cell/box", 50, 50, 100, 80, stroke="ink")
 APPEARING = Ramp(5, 9, 0, 1)
 
@@ -34,7 +34,7 @@ def test_a_server_takes_all_its_shapes_along_except_the_axis():
     """They need not be on its box."""
     shapes = (
         *draw_server("n1", 99, 99),
-        Rect("node/n1/bar", 300, 9, 9, 9),
+        Rect("lane/n1", 300, 9, 9, 9),
         Rect("axis/line", 0, 0, 9, 9),
     )
     assert list_remaining(look_up("n1", *shapes), *shapes) == ["axis/line"]
