@@ -177,7 +177,7 @@ def test_files_named_for_contributors_exist(name: str) -> None:
 def test_each_assignment_follows_its_lesson() -> None:
     """The homework guide lists every assignment, with the lesson of the syllabus."""
     text = (ROOT / "docs" / "guides" / "homework.md").read_text(encoding="utf-8")
-    listed = dict(re.findall(r"^\| `(\w+)` \| \d+ \| (\d+) \|", text, re.MULTILINE))
+    listed = dict(re.findall(r"^\| \[`(\w+)`\]\S+ \| \d+ \| (\d+) \|", text, re.MULTILINE))
     assert listed == {name: str(named(lesson).number) for lesson, name in HOMEWORK.items()}
 
 

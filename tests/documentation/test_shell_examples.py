@@ -94,6 +94,15 @@ def submit_homework() -> None:
     run("k8sedu homework grade written -o raft.csv")
 
 
+def submit_first_week() -> None:
+    """Write what teaching.md assumes: a class list, and a download with Ada's notebook."""
+    Path("class.csv").write_text("student\nada\nbob\n", encoding="utf-8")
+    run("k8sedu homework release core --question 1,2,3,4 --students class.csv")
+    with ZipFile("download.zip", "w") as download:
+        download.write("release/ada/core-q1-q2-q3-q4.ipynb", "ada_1_1_core.ipynb")
+    shutil.rmtree("release")
+
+
 def answer_as_ada(code: str) -> None:
     """Paste code into the first answer cell, as the tutorial for teaching assistants asks."""
     path = Path("release/ada/core.ipynb")
@@ -115,6 +124,8 @@ def test_the_commands_of_a_page_work(
     monkeypatch.setattr(webbrowser, "open", lambda address: True)
     if page.name == "homework.md":
         submit_homework()
+    elif page.name == "teaching.md":
+        submit_first_week()
     outputs = []
     for lead, _, language, text, shown in BLOCK.findall(page.read_text(encoding="utf-8")):
         if name := FILE_NAME.search(lead):
