@@ -196,3 +196,11 @@ def test_a_still_picture_is_refused_with_the_function_that_takes_one():
     """`walk_through` needs an animation."""
     with pytest.raises(K8sEduError, match=r"got a Scene, .* stage\.walkthrough"):
         walk_through(make_frame(0).scene, ["So."])
+
+
+def test_an_arrow_for_which_room_is_left_waits_for_its_sentence():
+    """It could give an answer away."""
+    sentences = [Say("A", note={"tea": "hot"}, keep=True), Say("B", note={"n1 -> n2": ""})]
+    frames = walk_through(make_film(make_frame(0, shapes=(*SERVERS, TEA))), sentences).frames
+    heads = [sum(shape.id.endswith("/head") for shape in frame.scene.shapes) for frame in frames]
+    assert heads == [0, 1]

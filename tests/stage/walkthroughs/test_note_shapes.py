@@ -347,3 +347,23 @@ def test_a_curved_arrow_has_no_long_straight_stretch():
     """Its strokes are at most three cells long."""
     arrow = Sketch({"n1 -> n2": ""}, *SERVERS, Label("remark", 250, 100, "x"))["arrow"]
     assert max(math.dist(*stroke) for stroke in arrow.segments) < 9.1
+
+
+def test_the_box_of_a_note_holds_its_widest_line():
+    """The other line is much shorter."""
+    sketch = Sketch({"n1": "the reconciliationloop"}, *draw_server("n1", 85, 100), width=170)
+    assert len(sketch.lines) == 2
+    assert all(holds(sketch["box"].box, line.box) for line in sketch.lines)
+
+
+def test_a_text_keeps_off_the_frame_of_another_note():
+    """That frame crosses its usual place, above its label."""
+    sketch = Sketch({"tea": "hot", "n1, n2": ""}, *SERVERS, Label("value", 250, 157, "tea"))
+    assert not overlap(sketch["box"].box, sketch["bracket"].box)
+
+
+def test_a_text_keeps_its_distance_from_the_arrow_of_another_note():
+    """Its usual place does not touch that arrow, but is only 4 px below it."""
+    shapes = (*draw_server("n1", 100, 101), *draw_server("n2", 400, 101))
+    sketch = Sketch({"tea": "hot", "n1 -> n2": ""}, *shapes, Label("value", 250, 145.45, "tea"))
+    assert sketch["box"].box.y > 101 + 6
