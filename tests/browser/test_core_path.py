@@ -214,7 +214,7 @@ def jupyterlab(
         yield lab, page
 
 
-@pytest.mark.parametrize(("name", "language"), editions(("zh", "en"), daily={7, 8, 10}))
+@pytest.mark.parametrize(("name", "language"), editions(("zh", "en"), daily={7}))
 def test_a_student_in_jupyterlab(jupyterlab: tuple[Lab, Any], name: str, language: str) -> None:
     """Each card gives the verdict on the current state, with its picture in view."""
     lab, page = jupyterlab

@@ -13,7 +13,6 @@ from typing import Any
 
 import pytest
 from support import student
-from support.needs import DRAWN_LANGUAGES
 
 from k8sedu.course import source
 from k8sedu.course.lesson_list import named
@@ -41,19 +40,24 @@ def case_of(name: str, language: str, *, is_nightly: bool) -> Any:
 
 
 def in_turn() -> list[Any]:
-    """CI runs the core path in both languages, and every third elective in alternating languages.
+    """CI runs the core path in both languages, and every fifth elective in alternating languages.
     `make nightly` runs the others.
     """
 
     def is_chosen(name: str, language: str) -> bool:
         number = named(name).number
-        return name in CORE_PATH or (number % 3 == 0 and (language == "zh") == bool(number % 2))
+        return name in CORE_PATH or (number % 5 == 0 and (language == "zh") == bool(number % 2))
 
     return [case_of(*edition, is_nightly=not is_chosen(*edition)) for edition in EDITIONS]
 
 
 ELECTIVES_AT_NIGHT = [
     case_of(name, language, is_nightly=name not in CORE_PATH) for name, language in EDITIONS
+]
+
+DAILY_DECKS = [
+    case_of(name, language, is_nightly=name not in CORE_PATH or language != "en")
+    for name, language in EDITIONS
 ]
 
 
@@ -101,7 +105,7 @@ def build_deck(name: str, language: str) -> Deck:
 
 
 @pytest.mark.usefixtures("quick_kernels")
-@pytest.mark.parametrize(("name", "language"), ELECTIVES_AT_NIGHT)
+@pytest.mark.parametrize(("name", "language"), DAILY_DECKS)
 def test_the_lesson_fits_on_slides(name: str, language: str, browser: Any, tmp_path: Path) -> None:
     """The lesson's lecture passes the strict check, solves every task and poses every question."""
     lesson = source.read_lesson_source(name)
@@ -113,7 +117,10 @@ def test_the_lesson_fits_on_slides(name: str, language: str, browser: Any, tmp_p
 
 
 @pytest.mark.usefixtures("quick_kernels")
-@pytest.mark.parametrize("language", DRAWN_LANGUAGES)
+@pytest.mark.parametrize(
+    "language",
+    ["en", pytest.param("zh", marks=[pytest.mark.needs("chinese-font"), pytest.mark.nightly])],
+)
 def test_the_core_path_is_mostly_pictures(language: str) -> None:
     """At least three of four slides have an animation or a picture; a table does not count."""
     slides = [slide for name in CORE_SUBJECTS for slide in build_deck(name, language).slides]

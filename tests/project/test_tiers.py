@@ -115,6 +115,13 @@ def test_a_sample_has_every_third_slow_case(tmp_path: Path) -> None:
     assert selected == ["test_slow[1]", "test_slow[4]", *(f"test_fast[{n}]" for n in range(5))]
 
 
+def test_the_nightly_list_takes_no_fast_test(tmp_path: Path) -> None:
+    """A listed folder keeps its fast tests in `make test`."""
+    lists = {"slow": "tests/test_suite.py::test_slow", "nightly": "tests/"}
+    selected = collect_with_lists(tmp_path, FIVE_CASES, "not nightly", **lists)
+    assert selected == [f"test_fast[{n}]" for n in range(5)]
+
+
 def test_the_rules_and_the_center_come_first() -> None:
     """Both stay in `make test`, although another test is cheaper."""
     durations = {
@@ -135,7 +142,7 @@ def test_make_test_covers_each_subject_and_use(name: str) -> None:
 
 def test_every_listed_test_exists() -> None:
     """A renamed test must not change its tier unnoticed; give its line the new name, too."""
-    folders = {line for line in SAMPLED if line.endswith("/")}
+    folders = {line for line in (*SAMPLED, *NIGHTLY) if line.endswith("/")}
     assert all((ROOT / folder).is_dir() for folder in folders)
     for line in {*SLOW, *NIGHTLY, *FAST, *SAMPLED} - folders:
         file, *names = line.partition("[")[0].split("::")

@@ -62,10 +62,14 @@ def _is_slow(item: pytest.Item) -> bool:
     return is_listed(function, SLOW) and not is_listed(function, FAST)
 
 
+def _is_fast(item: pytest.Item) -> bool:
+    return not _is_slow(item) and not needs_of(item)
+
+
 def _belongs_to_make_slow(item: pytest.Item) -> bool:
     if item.get_closest_marker("nightly") or item.nodeid.startswith(NIGHTLY):
         return False
-    return _is_slow(item) or bool(needs_of(item))
+    return not _is_fast(item)
 
 
 @pytest.hookimpl(wrapper=True)
@@ -81,9 +85,10 @@ def pytest_pycollect_makeitem() -> Generator[None, Any, Any]:
     return cases
 
 
+@pytest.hookimpl(trylast=True)  # after `needs` has marked the test
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Mark a test that a list names."""
     if _is_slow(item):
         item.add_marker(pytest.mark.slow)
-    if item.nodeid.startswith(NIGHTLY):
+    if item.nodeid.startswith(NIGHTLY) and not _is_fast(item):
         item.add_marker(pytest.mark.nightly)
