@@ -12,7 +12,7 @@ permissions:
 jobs:
   nightly:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 240
     container:
       # Debian as root, which .ci/equipped needs. The lowest versions are locked for Python 3.11.
       image: python:3.11-bookworm
