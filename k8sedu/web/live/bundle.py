@@ -155,7 +155,7 @@ def shrink_chart_module(name: str, data: bytes) -> bytes:
 def _pack_into_script(parts: Mapping[str, bytes]) -> str:
     """Return a script that adds files to `window.k8seduPython`, compressed and in base64."""
     packed = {
-        name: base64.b64encode(gzip.compress(data, 6, mtime=0)).decode()
+        name: base64.b64encode(gzip.compress(data, 7, mtime=0)).decode()
         for name, data in parts.items()
     }
     return f"Object.assign((window.k8seduPython ??= {{}}), {json.dumps(packed)});\n"

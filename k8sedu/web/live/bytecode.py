@@ -21,12 +21,15 @@ from k8sedu.web.live.pyodide import PyodideError
 DATE = (1980, 1, 1, 0, 0, 0)
 TIMEOUT_S = 600
 COMMENT = re.compile(
-    rb"(?P<kept>\A(?:#[^\n]*\n|\n)+"
+    rb'(?P<heading>(?:\)|\bclass \w+):\n +)"{3}(?P<docstring>(?:\\.|[^\\"]|"(?!""))*)"{3}(?=\n)'
+    rb"|(?P<kept>\A(?:#[^\n]*\n|\n)+"
     rb"""|(?P<quote>"{3}|'{3}|"|')(?:\\.|[^\\])*?(?P=quote))"""
     rb"|[ \t]*#[^\n]*",
     re.DOTALL,
 )
-"""Matches a comment, or what must be `kept`: the comments that open a file, or a string."""
+"""Matches the docstring of a function or a class, a comment, or what must be `kept`: the comments
+that open a file, or any other string.
+"""
 
 
 def compile_modules(runtime: Mapping[str, bytes], modules: Mapping[str, bytes]) -> dict[str, bytes]:
@@ -82,15 +85,23 @@ def substitute_bytecode(
 
 
 def strip_comments(modules: Mapping[str, bytes]) -> dict[str, bytes]:
-    r"""Remove the comments from source files. Line numbers and opening notices stay.
+    r"""Remove the comments from source files, and the docstrings of functions and classes. Line
+    numbers and opening notices stay.
 
     >>> strip_comments({"a.py": b"# License\nsign = '#'  # why\n"})
     {'a.py': b"# License\nsign = '#'\n"}
     """
     return {
-        name: COMMENT.sub(rb"\g<kept>", data) if name.endswith(".py") else data
+        name: COMMENT.sub(_replace_comment, data) if name.endswith(".py") else data
         for name, data in modules.items()
     }
+
+
+def _replace_comment(match: re.Match[bytes]) -> bytes:
+    if match["heading"]:
+        # An empty text remains, because a function may have no other statement.
+        return match["heading"] + b'""' + b"\n" * match["docstring"].count(b"\n")
+    return match["kept"] or b""
 
 
 def pack_archive(contents: Mapping[str, bytes]) -> bytes:

@@ -49,6 +49,8 @@ def compile_without_hints(source: bytes, path: str) -> CodeType:
     ({'term': <class 'int'>}, {})
     """
     tree = ast.parse(source, path)
+    if ast.get_docstring(tree):
+        del tree.body[0]  # it describes the module to those who read its source
     for function in _find_functions(tree.body):
         function.returns = None
         for parameter in ast.iter_child_nodes(function.args):

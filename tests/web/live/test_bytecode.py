@@ -11,6 +11,14 @@ from k8sedu.web.live.bytecode import compile_modules, pack_archive, strip_commen
 from k8sedu.web.live.pyodide import PyodideError, pyodide
 
 
+def dump_without_docstrings(tree: ast.Module) -> str:
+    """Return a syntax tree as a text, in which each string that is a whole statement is empty."""
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Expr) and isinstance(getattr(node.value, "value", None), str):
+            node.value = ast.Constant("")
+    return ast.dump(tree)
+
+
 def test_without_node_modules_stay_source(monkeypatch: pytest.MonkeyPatch) -> None:
     """Then the page starts more slowly, and has the same functions."""
     monkeypatch.setattr(shutil, "which", lambda _: None)
@@ -50,7 +58,7 @@ def test_an_archive_gives_back_its_files() -> None:
 @pytest.mark.needs("npm")
 @pytest.mark.nightly
 def test_the_standard_library_means_the_same_without_comments() -> None:
-    """Each module has the same syntax tree, if this release of Python can parse it."""
+    """Each module that this Python can parse has the same syntax tree, except for docstrings."""
     library = unpack_archive(pyodide()["python_stdlib.zip"])
     compared = 0
     for name, shorter in strip_comments(library).items():
@@ -59,6 +67,6 @@ def test_the_standard_library_means_the_same_without_comments() -> None:
             tree = ast.parse(library[name])
         except SyntaxError:
             continue
-        assert ast.dump(ast.parse(shorter)) == ast.dump(tree), name
+        assert dump_without_docstrings(ast.parse(shorter)) == dump_without_docstrings(tree), name
         compared += 1
     assert compared > 0.9 * len(library)
