@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from timing.durations import Duration, read_durations
-from timing.tiers import FAST, is_listed
+from timing.tiers import FAST, NIGHTLY, SLOW, is_listed
 
 ROOT = Path(__file__).parents[2]
 HEADER = """\
@@ -101,6 +101,12 @@ def list_slow(durations: Mapping[str, Duration], budget_s: float = BUDGET_S) -> 
         yield from [file] if listed == functions else listed
 
 
+def list_nightly() -> set[str]:
+    """Return the slow tests of nightly.txt. They have no time, and would otherwise become fast."""
+    functions = {line.partition("[")[0] for line in NIGHTLY if "::" in line}
+    return functions | {line for line in SLOW if line.startswith(NIGHTLY)}
+
+
 def main() -> str | None:
     """Write the list, or return what is missing."""
     durations: dict[str, Duration] = {}
@@ -109,7 +115,7 @@ def main() -> str | None:
         if not path.exists():
             return f"There are no times of a whole `make {tier}`; run `make test slow slow-list`."
         durations |= read_durations(path)
-    lines = [f"{line}\n" for line in list_slow(durations)]
+    lines = [f"{line}\n" for line in sorted({*list_slow(durations), *list_nightly()})]
     (ROOT / "tests/slow.txt").write_text(HEADER + "".join(lines), encoding="utf-8", newline="\n")
     sys.stdout.write(f"tests/slow.txt lists {len(lines)} files and functions.\n")
     return None
