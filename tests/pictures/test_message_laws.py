@@ -19,7 +19,7 @@ from support.picture_laws import broken, said, shown
 
 from k8sedu import etcd, raft
 from k8sedu.raft.sim.world import World
-from k8sedu.raft.views.messages.flights import list_flights
+from k8sedu.raft.views.messages.flights import list_flights, select_message_steps
 from k8sedu.stage.scenes.descriptions import join_rows
 from k8sedu.stage.scenes.motion import number_at
 from k8sedu.stage.verbs import draw_film
@@ -125,6 +125,15 @@ def test_the_list_has_every_message_with_its_true_times(seed):
         for flight in list_flights(run)
     }
     assert listed == truth
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("kinds", [("client_request", "client_reply"), ("heartbeat",)])
+def test_the_selected_steps_give_the_same_messages(seed, kinds):
+    run, _ = observe_network(seed)
+    steps = list(select_message_steps(run, kinds))
+    assert 0 < len(steps) < len(run)
+    assert list_flights(run, kinds=kinds, steps=steps) == list_flights(run, kinds=kinds)
 
 
 @pytest.mark.parametrize("seed", SEEDS)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache, partial
@@ -18,13 +18,15 @@ from k8sedu.etcd.views.requests.drawing import Drawing
 from k8sedu.etcd.views.requests.film import LEGEND, PAIRS, fit_names
 from k8sedu.etcd.views.requests.history import SLOW_US, History, Period
 from k8sedu.etcd.views.requests.layout import Sheet
+from k8sedu.etcd.views.requests.messages import CLIENT_KINDS
 from k8sedu.etcd.views.requests.parts import PARTS
+from k8sedu.raft.views.messages.flights import list_flights, select_message_steps
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Mark
 from k8sedu.stage.animation.splice import splice_films
 from k8sedu.stage.scenes.axis import NOTES, since
 from k8sedu.stage.scenes.forms import PAGE, PHONE, Form
 from k8sedu.stage.scenes.shapes import Group, Shape
-from k8sedu.trace import Trace
+from k8sedu.trace import Step, Trace
 
 TICK_US = 500_000
 """The film has a step at this interval, so that a paused reader can let time pass."""
@@ -40,20 +42,26 @@ class LiveFilm(NamedTuple):
 
     document: Document
     span_us: int
+    client_steps: tuple[Step, ...]
+    """The steps with a client's message. An action then need not read all other steps again."""
 
     @classmethod
     def of(cls, trace: Trace, span_us: int) -> LiveFilm:
         """Draw a whole run."""
-        return cls(_draw_from(trace, 0, span_us), span_us)
+        client_steps = tuple(select_message_steps(trace, CLIENT_KINDS))
+        return cls(_draw_from(trace, client_steps, 0, span_us), span_us, client_steps)
 
     def after(self, trace: Trace, fork_us: int) -> LiveFilm:
         """Return the film of a run that is the same before `fork_us`."""
         # Whether a request has a step of its own depends on how soon its reply follows.
         stride_us = self.span_us // SHIFTS
         from_us = max(fork_us - SLOW_US, 0) // stride_us * stride_us
-        rest = _draw_from(trace, from_us, self.span_us)
+        shared_steps = self.client_steps[: bisect_left(self.client_steps, fork_us, key=_TIME)]
+        new_steps = trace[bisect_left(trace.steps, fork_us, key=_TIME) :]
+        client_steps = (*shared_steps, *select_message_steps(new_steps, CLIENT_KINDS))
+        rest = _draw_from(trace, client_steps, from_us, self.span_us)
         document = splice_films(self.document, rest, kept=self.document.steps_before(from_us))
-        return self._replace(document=document)
+        return LiveFilm(document, self.span_us, client_steps)
 
 
 def choose_span_us(trace: Trace) -> int:
@@ -78,8 +86,8 @@ def _find_window(time_us: int, span_us: int) -> Period:
     return end_us - span_us, end_us + stride_us // 2
 
 
-def _draw_from(trace: Trace, from_us: int, span_us: int) -> Document:
-    history = History(trace)
+def _draw_from(trace: Trace, client_steps: Sequence[Step], from_us: int, span_us: int) -> Document:
+    history = History(trace, list_flights(trace, kinds=CLIENT_KINDS, steps=client_steps))
     history.forget_before(_find_window(from_us, span_us)[0])
     events = list_beats(history)
     beats = [beat for beat in events if beat.time_us >= from_us]

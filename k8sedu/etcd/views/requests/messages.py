@@ -8,6 +8,8 @@ from collections.abc import Sequence
 from k8sedu.raft.views.messages.flights import Flight, list_flights
 from k8sedu.trace import Step, Trace
 
+CLIENT_KINDS = ("client_request", "client_reply")
+
 
 class ClientMessages:
     """The messages from and to clients, by the request that they belong to."""
@@ -15,7 +17,7 @@ class ClientMessages:
     def __init__(self, trace: Trace, flights: Sequence[Flight] | None) -> None:
         """Sort the messages of a run. Without a list of them, make one."""
         if flights is None:
-            flights = list_flights(trace, kinds=("client_request", "client_reply"))
+            flights = list_flights(trace, kinds=CLIENT_KINDS)
         self._requests: dict[tuple[str, str], list[Flight]] = defaultdict(list)
         self._replies: dict[tuple[str, str], list[Flight]] = defaultdict(list)
         for flight in flights:

@@ -12,7 +12,7 @@ from the step that handles it.
 from __future__ import annotations
 
 import json
-from collections.abc import Collection
+from collections.abc import Collection, Iterable, Iterator
 from typing import Any, NamedTuple, cast
 
 from k8sedu.raft.algorithm.messages import Message, read_line
@@ -58,10 +58,16 @@ class Flight(NamedTuple):
 
 
 def list_flights(
-    trace: Trace, *, start_us: int = 0, end_us: int | None = None, kinds: Collection[str] = ()
+    trace: Trace,
+    *,
+    start_us: int = 0,
+    end_us: int | None = None,
+    kinds: Collection[str] = (),
+    steps: Iterable[Step] | None = None,
 ) -> list[Flight]:
     """Return the messages that were in flight between two times, in the order of sending; with
-    `kinds`, only those of these kinds. O(steps × messages in flight).
+    `kinds`, only those of these kinds. O(steps × messages in flight). To read fewer steps, pass
+    the result of `select_message_steps` for the same kinds.
 
     >>> from k8sedu import raft
     >>> run = raft.simulate("at 0 timeout n1", size=2, delay_ms=5, duration="9ms")
@@ -74,7 +80,7 @@ def list_flights(
     if not trace.steps:
         raise NoFramesError(f"{trace!r} has no steps; simulate the run with frames=True.")
     end_us = trace.duration_us if end_us is None else end_us
-    messages, end_steps = _read_steps(trace)
+    messages, end_steps = _read_steps(trace, trace if steps is None else steps)
     flights = (
         _build_flight(trace, message, sent_after, end_steps.get(number))
         for number, (message, sent_after) in sorted(messages.items())
@@ -83,11 +89,28 @@ def list_flights(
     return [flight for flight in flights if flight.end_us >= start_us]
 
 
-def _read_steps(trace: Trace) -> tuple[dict[int, tuple[MessageFrame, int]], dict[int, Step]]:
+def select_message_steps(steps: Iterable[Step], kinds: Collection[str]) -> Iterator[Step]:
+    """Yield the steps that hold a message of these kinds in their frame, or may end one."""
+    for step in steps:
+        frame = frame_of(step)
+        messages = (*frame.get("passed", ()), *frame["messages"].values())
+        holds_message = any(message["kind"] in kinds for message in messages)
+        if holds_message or _read_ended_kind(step) in kinds:
+            yield step
+
+
+def _read_ended_kind(step: Step) -> str:
+    """Return the kind of the message that a step handles or loses."""
+    return str(step.detail.get("message_kind") or step.kind.removeprefix("receive_"))
+
+
+def _read_steps(
+    trace: Trace, steps: Iterable[Step]
+) -> tuple[dict[int, tuple[MessageFrame, int]], dict[int, Step]]:
     """Return, by number, each message with its `sent_after`, and the step that ends it."""
     messages: dict[int, tuple[MessageFrame, int]] = {}
     end_steps: dict[int, Step] = {}
-    for step in trace:
+    for step in steps:
         frame = frame_of(step)
         for message in frame.get("passed", ()):
             messages.setdefault(message["id"], (message, step.index - 1))
@@ -124,7 +147,7 @@ def _rebuild_message(before: Step, step: Step) -> MessageFrame:
         answer = json.dumps(dict(detail)) if "ok" in detail else detail["answer"]
         context = f"{detail['serial']} {answer}"
     message = Message(
-        detail.get("message_kind") or step.kind.removeprefix("receive_"),
+        _read_ended_kind(step),
         sender=detail.get("sender") or detail.get("member") or before.actor,
         receiver=step.actor,
         term=detail.get("term", 0),
