@@ -101,7 +101,9 @@ def add_phone(film: dict[str, Json], document: Document) -> dict[str, Json]:
     """Return an encoded film with its arrangement for a phone, and with those of its close-ups."""
     phone_film = phone_of(document)
     if phone_film is not None and "phone" not in film:
-        film = film | {"phone": Encoder().film(phone_film)}
+        phone = Encoder().film(phone_film)
+        # Its words repeat the last table of the film, and gzip only finds a repeat that is near.
+        film = film | {"phone": {"words": phone["words"]} | phone}
     return add_phone_to_close_ups(film, document)
 
 
