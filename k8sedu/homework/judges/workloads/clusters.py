@@ -194,7 +194,9 @@ def film(trace: Trace, start_s: int, mistake: Step | None = None) -> str:
         if frame.time_us >= start_s * SECOND_US
         and (mistake is None or (frame.reached or 0) > mistake.index)
     )
-    return page_part(replace(document, start=next(start_frames, len(document.frames) - 1)))
+    start = next(start_frames, len(document.frames) - 1)
+    # Feedback is read alone, so it needs no version for slides.
+    return page_part(replace(document, start=start, lecture=None))
 
 
 def film_of_student(page: str, names: Mapping[str, str]) -> str:
@@ -207,9 +209,8 @@ def film_of_student(page: str, names: Mapping[str, str]) -> str:
         data = TRUNCATED_NAME.sub(
             lambda start: restore_student_names(USUAL, names)[: len(start[0])], data
         )
-        return base64.b64encode(
-            gzip.compress(restore_student_names(data, names).encode(), mtime=0)
-        ).decode()
+        packed = gzip.compress(restore_student_names(data, names).encode(), 4, mtime=0)
+        return base64.b64encode(packed).decode()
 
     return re.sub(r'(?<=class="k8sedu-data">)([^<]+)', repack, page, count=1)
 

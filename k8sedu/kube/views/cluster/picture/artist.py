@@ -25,6 +25,8 @@ PASSIVE_KINDS = ("fault", "failed", "start", "end")
 """The kinds of steps whose actor does not do anything."""
 Decorate: TypeAlias = Callable[[Scene, Trace, int], Scene]
 """Changes the scene of a step of a run."""
+MAX_READINGS = 200
+"""How many moments an artist keeps for their other forms. A long film would need much memory."""
 
 
 class Window(NamedTuple):
@@ -32,6 +34,14 @@ class Window(NamedTuple):
 
     period: Period
     until_us: int
+
+
+class Reading(NamedTuple):
+    """What a page, a phone and a slide all show at a moment."""
+
+    moment: Moment
+    board: Board
+    headline: Headline
 
 
 class Artist:
@@ -64,6 +74,7 @@ class Artist:
         self._draw_timeline = cache(self._make_timeline)
         self._explain_creation = cache(self._make_details)
         self._links: dict[int, Link] = {}
+        self._readings: dict[tuple[int, int], Reading] = {}
 
     def _arrange(self, form: Form, wishes: Wishes) -> Arrangement:
         return Arrangement(self.survey, form, wishes, self.only)
@@ -71,8 +82,19 @@ class Artist:
     def _make_timeline(self, layout: Arrangement, window: Window) -> Timeline:
         return Timeline(self.trace, layout, *window)
 
-    def read_board(self, moment: Moment, *, label_count: int = 0) -> Board:
-        """Return what the picture shows at a moment."""
+    def read_moment(self, moment: Moment, *, label_count: int = 0) -> Reading:
+        """Return what the picture shows and says at a moment."""
+        # Hashing a moment would read its whole frames. The reading keeps it alive, and so its id.
+        key = id(moment), label_count
+        if key in self._readings:
+            return self._readings[key]
+        board = self._read_board(moment, label_count)
+        reading = Reading(moment, board, self._write_headline(moment, board))
+        if len(self._readings) < MAX_READINGS:
+            self._readings[key] = reading
+        return reading
+
+    def _read_board(self, moment: Moment, label_count: int) -> Board:
         frame = self.trace[moment.last].expect_frame()
         if moment.kind == TICK:
             frame = self._estimate_frame(moment.last, moment.time_us)
@@ -95,28 +117,26 @@ class Artist:
         services: Frozen = self._estimate_frame(last, self._counted_from_us).services
         return services
 
-    def write_headline(self, moment: Moment, board: Board | None = None) -> Headline:
-        """Return the title and the caption of a moment."""
+    def _write_headline(self, moment: Moment, board: Board) -> Headline:
         if 0 < self._counted_from_us <= moment.time_us:
             steps = tuple(
                 step._replace(frame=count_requests_since(step.expect_frame(), self._baseline))
                 for step in moment.steps
             )
             moment = moment._replace(steps=steps)
-        headline = write_headline(self.trace, moment, board or self.read_board(moment))
+        headline = write_headline(self.trace, moment, board)
         return headline if moment.caption is None else headline._replace(caption=moment.caption)
 
     def draw(self, moment: Moment, form: Form, wishes: Wishes, window: Window) -> Scene:
         """Return the picture of a moment."""
         layout = self.arrange(form, wishes)
-        board = self.read_board(moment, label_count=layout.label_count)
+        _, board, (title, caption) = self.read_moment(moment, label_count=layout.label_count)
         drawing = Drawing(board, layout, self._find_action(moment, board.frame), self._describe_pod)
         axis = None
         if layout.detail.has_chart:
             timeline = self._draw_timeline(layout, window)
             drawing.shapes += timeline.draw(moment.time_us)
             axis = timeline.axis
-        title, caption = self.write_headline(moment, board)
         scene = form._replace(height=layout.height).scene(
             drawing.shapes,
             title=title,

@@ -200,7 +200,7 @@ class Filming:
     def _draw_slide(self, point: Point, wishes: Wishes) -> Frame:
         moment = self.moments[point.place]
         scene = self.artist.draw(moment, SLIDE, wishes, Window(self.period, self.period[1]))
-        headline = self.artist.write_headline(moment)
+        headline = self.artist.read_moment(moment).headline
         caption = write_slide_caption(moment, headline, is_last=point is self.story[-1])
         scene = replace(
             scene,
