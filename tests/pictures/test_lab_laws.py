@@ -15,6 +15,7 @@ from support.picture_laws import shown
 
 from k8sedu.stage.animation.document import Button, Choice, Slider, TextBox, Toggle
 from k8sedu.stage.widgets.explore import Event, Explorer
+from k8sedu.stage.widgets.script_lab import STARTS_OVER
 from k8sedu.web.live.laboratories import LABORATORIES, open_from_recipe
 
 Act = dict[str, Any]
@@ -224,8 +225,12 @@ def test_no_action_drops_a_later_one_silently(name: str, actions: str) -> None:
         alone = story(lab)
         do(opened(name), later)
         before = story(lab)
+        script_before = [line.text for line in lab.trace.script]
         do(lab, act, early)
-        if lab.film.notice:
+        if lab.film.notice == STARTS_OVER:
+            # A setting keeps the whole script, so it has dropped nothing.
+            assert [line.text for line in lab.trace.script] == script_before, act
+        elif lab.film.notice:
             do(lab, {"control": "undo"})
             assert story(lab) == before, act
         elif story(lab) == alone != before:

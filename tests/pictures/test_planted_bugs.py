@@ -34,7 +34,7 @@ def test_a_planted_bug_is_caught(name, tmp_path):
     source = tmp_path / bug.path
     source.write_text(source.read_text("utf-8").replace(bug.right, bug.wrong), "utf-8")
     result = subprocess.run(
-        [sys.executable, "-m", "pytest", "-x", "-q", "--tb=short", bug.caught_by],
+        [sys.executable, "-m", "pytest", "-x", "-q", "--tb=short", "-m", "", bug.caught_by],
         cwd=tmp_path,
         env={**os.environ, "PYTHONPATH": str(tmp_path)},
         capture_output=True,
