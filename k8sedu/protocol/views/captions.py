@@ -557,7 +557,11 @@ def _describe_circumstances(step: Step) -> Iterator[Words]:
         yield from _describe_calm_phase(detail)
     if detail.get("why") in LOST:
         yield say(*LOST[detail.why], n=step.actor)
-    times = {name: format_ms(value) for name, value in detail.items() if name.endswith("_us")}
+    times = {
+        name: format_ms(value)
+        for name, value in detail.items()
+        if name.endswith("_us") and value is not None  # a line's `until` is optional
+    }
     if times and step.kind in TIMES:
         yield say(*TIMES[step.kind], **times)
     if step.kind == "end" and any(summary := summarize_nodes(step)):

@@ -333,6 +333,14 @@ def test_requests_roles_and_logs_read_as_their_author_means_them():
     assert [said(chosen.phone[1])[f"node/n1/entries/{at}/term"] for at in range(3)] == [*"112"]
 
 
+@pytest.mark.parametrize("line", ["duplication 0.3", "loss 0.3", "reordering off"])
+def test_a_repeated_setting_of_the_network_changes_nothing(line):
+    system = protocol.System({"a": bully.Member([], ["b"]), "b": bully.Member(["a"], [])})
+    run = protocol.simulate(system, faults=[f"at 10 {line}", f"at 20 {line}"], duration_ms=30)
+    captions = [frame.scene.caption.en for frame in protocol.views.film(run).frames]
+    assert f"**“at 20 {line}” changes nothing at this point.**" in captions
+
+
 def test_you_choose_the_variables():
     """Only those are on the cards, and a wrong name or run is one sentence."""
     trace = run_of("lock")[0]
