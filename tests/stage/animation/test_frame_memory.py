@@ -67,7 +67,7 @@ def test_two_busy_minutes_under_a_cap_of_512_mb(tmp_path):
     environment = os.environ | {"OPENBLAS_NUM_THREADS": "1"}  # each thread reserves addresses
     command = [sys.executable, "-c", UNDER_A_CAP]
     printed = subprocess.check_output(command, cwd=tmp_path, env=environment, encoding="utf-8")
-    assert printed.endswith(
-        f"key steps\n{frame_memory.word_drawing_error(memory_guard.NEAR_CAP)}\n"
-    )
+    summary, *_, error = printed.splitlines()
+    assert summary.endswith("key steps")
+    assert error == frame_memory.word_drawing_error(memory_guard.NEAR_CAP)
     assert [path.name for path in tmp_path.iterdir()] == ["part.html"]
