@@ -13,11 +13,12 @@ An obstacle's `rests_on` has keys from `assumptions.py`:
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from k8sedu.kube.api.culprits import list_containers
 from k8sedu.kube.api.errors import Culprit
+from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.apiserver.object_history import is_ready
 from k8sedu.kube.apiserver.printing.pod_cells import pod_cells
 from k8sedu.kube.kubelet.records import Trouble
@@ -26,6 +27,7 @@ from k8sedu.kube.proxy.views.in_cluster.causes import NODE_FAILURES
 from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.scheduler.explain.culprits import UnboundClaim, find_unbound_claim, list_culprits
 from k8sedu.kube.scheduler.explain.observed_attempt import ObservedAttempt
+from k8sedu.kube.scheduler.state.terms import terms_of
 from k8sedu.kube.views.journey.facts import Facts, Obstacle
 from k8sedu.kube.views.journey.manifests import Excerpt, list_fields
 from k8sedu.kube.views.looks import POD_LOOKS
@@ -128,7 +130,47 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
         return _describe_claim(facts, obstacle, claim)
     if main_verdict.plugin == "NodeAffinity" and len(node_counts) == 1:
         obstacle = facts.ask_for(obstacle, "Node")
+    if awaits_others and (doubt := _describe_undefined_class(facts)):
+        # The user's cluster may schedule the other Pod, and then this one.
+        obstacle = obstacle._replace(outcome="unfinished", cause=sentences(cause, doubt))
+        obstacle = facts.ask_for(obstacle, "StorageClass")
     return obstacle._replace(evidence=_quote_rejections(facts, attempt, sample_nodes))
+
+
+def _list_awaited_pods(facts: Facts) -> list[Pod]:
+    """Return the Pods that the Pod's affinity asks for, and that have no node themselves."""
+    pod = facts.pod
+    terms = terms_of(pod.spec.affinity, pod.namespace, pod.labels).required_affinity
+    return [
+        other
+        for other in facts.state.pods
+        if not other.spec.node_name
+        and any(
+            term.matches(other.namespace, other.labels, _read_namespace_labels(facts, other))
+            for term in terms
+        )
+    ]
+
+
+def _describe_undefined_class(facts: Facts) -> Words | None:
+    """Return which of the awaited Pods needs a StorageClass that the files do not define."""
+    for other in _list_awaited_pods(facts):
+        claim = find_unbound_claim(facts.witness.find_attempt(other))
+        if claim and claim.missing and claim.missing.kind == "StorageClass":
+            forms = (
+                "{pod} is waiting for the StorageClass {x}.",
+                "{pod} 正在等待 StorageClass {x}。",
+            )
+            return say(*forms, pod=other.name, x=claim.missing.name)
+    return None
+
+
+def _read_namespace_labels(facts: Facts, pod: Pod) -> Mapping[str, str]:
+    namespaces: dict[str, Mapping[str, str]] = {
+        namespace.name: namespace.labels for namespace in facts.histories.list_objects("Namespace")
+    }
+    # The built-in namespaces have no history, and only the label that the API server adds.
+    return namespaces.get(pod.namespace, {"kubernetes.io/metadata.name": pod.namespace})
 
 
 def _quote_rejections(
@@ -137,11 +179,7 @@ def _quote_rejections(
     """Return the lines because of which the scheduler has rejected these nodes."""
     pod = facts.pod
     node_objects = filter(None, map(attempt.objects["Node"].get, nodes))
-    namespaces = {
-        namespace.name: namespace.labels for namespace in facts.histories.list_objects("Namespace")
-    }
-    # The built-in namespaces have no history, and only the label that the API server adds.
-    namespace_labels = namespaces.get(pod.namespace, {"kubernetes.io/metadata.name": pod.namespace})
+    namespace_labels = _read_namespace_labels(facts, pod)
     culprits = [
         culprit
         for node in node_objects

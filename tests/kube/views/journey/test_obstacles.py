@@ -42,9 +42,19 @@ def test_the_broken_line_is_marked(number):
     lines[number - 1] = f"{line.rpartition(' ')[0]} {wrong}"
     verdict = judge(lines)
     marked = [excerpt.lines[-1][0] for excerpt in verdict.evidence]
-    assert "fails" in verdict.outcome, verdict.text()
+    is_class_undefined = wrong == "gold"
+    assert ("unfinished" if is_class_undefined else "fails") in verdict.outcome, verdict.text()
     assert number in marked, verdict.text()
     assert len(marked) <= 2
+
+
+@pytest.mark.parametrize(("wanted", "others"), [("db", "1 undecided (web)"), ("cache", "(db)")])
+def test_a_pod_that_waits_for_an_undecided_pod_is_undecided(wanted, others):
+    """If its affinity asks for a Pod that does not exist, it fails all the same."""
+    text = "\n".join(LINES).replace("standard  # gold", "gold").replace("db  # cache", wanted)
+    verdict = judge([text])
+    assert verdict.outcome == ("unfinished" if wanted == "db" else "fails")
+    assert verdict.notes[0].en.endswith(others)
 
 
 BASELINE = """apiVersion: v1
