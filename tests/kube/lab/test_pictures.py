@@ -75,6 +75,15 @@ def test_a_session_equals_its_run_from_the_start(name: str, seed: int) -> None:
     assert (shown.marks, shown.jumps) == (whole.marks, whole.jumps)
 
 
+def test_a_line_without_a_step_has_its_frame_until_it_is_undone() -> None:
+    """No Pod has this image, so the steps stay the same."""
+    laboratory = kube.lab("web")
+    laboratory.act(Event(3_000_000, 0, control="command", value="image web:3 crashes"))
+    assert [frame.kind for frame in laboratory.film.frames].count("rule") == 1
+    laboratory.press("undo")
+    assert "rule" not in [frame.kind for frame in laboratory.film.frames]
+
+
 def test_an_action_repeats_nothing_before_the_last_one() -> None:
     """An action in the middle of the film keeps the steps before the action before it, and the
     frames before the chart's last shift. A question keeps all frames.

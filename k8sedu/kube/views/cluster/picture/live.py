@@ -151,7 +151,18 @@ def _count_shared_steps(old: Trace, new: Trace) -> int:
     # A fork shares its step objects, so only steps that are not identical need to be compared.
     unshared_indexes = compress(count(), map(is_not, old.steps, new.steps))
     start = next((index for index in unshared_indexes if old[index] != new[index]), last)
-    return min(start, last, _find_step_awaiting_report(new, start))
+    # A line such as `image web:3 crashes` has a frame, although it may change no step.
+    changed_rules = _list_stepless_lines(old) ^ _list_stepless_lines(new)
+    before_rules = (max(position - 1, 0) for position, *_ in changed_rules)
+    return min(start, last, _find_step_awaiting_report(new, start), *before_rules)
+
+
+def _list_stepless_lines(trace: Trace) -> set[tuple[int, int, str, str]]:
+    return {
+        (line.position, line.time_us, line.text, line.outcome)
+        for line in trace.script
+        if line.has_run and not line.steps
+    }
 
 
 def _find_step_awaiting_report(trace: Trace, end: int) -> int:
