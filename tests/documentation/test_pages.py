@@ -9,11 +9,12 @@ from collections.abc import Iterator
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from typing import Any
 from urllib.parse import unquote, urljoin, urlsplit
 
 import pytest
 import yaml
-from browser.chromium import PATIENCE_MS, Watched, open_browser
+from browser.chromium import PATIENCE_MS, Watched
 from generator import pages
 
 ROOT = Path(__file__).parents[2]
@@ -53,7 +54,7 @@ def list_linked_paths(site: Path, address: str) -> set[str]:
 
 @pytest.mark.nightly
 @pytest.mark.needs("chromium", "npm")
-def test_the_site_works_below_a_path_prefix(tmp_path: Path, address: str) -> None:
+def test_the_site_works_below_a_path_prefix(tmp_path: Path, address: str, browser: Any) -> None:
     """No link is dead, and a visitor gets from the manual to a lab that answers.
 
     One lesson stands for the core path. test_manual.py checks the pictures of the gallery.
@@ -65,16 +66,16 @@ def test_the_site_works_below_a_path_prefix(tmp_path: Path, address: str) -> Non
     assert f"/{PREFIX}/course/zh/01_raft_election.html" in paths
     assert [path for path in paths if not path.startswith(f"/{PREFIX}/")] == []
     assert [path for path in paths if not (tmp_path / path[1:]).exists()] == []
-    with open_browser() as browser:
-        watched = Watched(browser.new_page())
-        page = watched.page
-        page.set_default_timeout(PATIENCE_MS)
-        page.goto(address)
-        page.get_by_role("link", name="Try the core path").click()
-        page.locator('a[href="01_raft_election.html"]:visible').first.click()
-        editor = page.locator("textarea:visible").first
-        editor.fill("print(6 * 7, 'from Python')")
-        editor.press("Shift+Enter")
-        page.get_by_text("42 from Python").wait_for()
-        assert [url for url in watched.requests if "python.js" in url] != []
-        assert [url for url in watched.requests if re.match(f"(?!{address})http", url)] == []
+    watched = Watched(browser.new_page())
+    page = watched.page
+    page.set_default_timeout(PATIENCE_MS)
+    page.goto(address)
+    page.get_by_role("link", name="Try the core path").click()
+    page.locator('a[href="01_raft_election.html"]:visible').first.click()
+    editor = page.locator("textarea:visible").first
+    editor.fill("print(6 * 7, 'from Python')")
+    editor.press("Shift+Enter")
+    page.get_by_text("42 from Python").wait_for()
+    assert [url for url in watched.requests if "python.js" in url] != []
+    assert [url for url in watched.requests if re.match(f"(?!{address})http", url)] == []
+    page.close()
