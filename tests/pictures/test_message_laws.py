@@ -130,6 +130,7 @@ def test_the_list_has_every_message_with_its_true_times(seed):
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("kinds", [("client_request", "client_reply"), ("heartbeat",)])
 def test_the_selected_steps_give_the_same_messages(seed, kinds):
+    """The other steps say nothing about messages of these kinds."""
     run, _ = observe_network(seed)
     steps = list(select_message_steps(run, kinds))
     assert 0 < len(steps) < len(run)

@@ -335,6 +335,7 @@ def test_requests_roles_and_logs_read_as_their_author_means_them():
 
 @pytest.mark.parametrize("line", ["duplication 0.3", "loss 0.3", "reordering off"])
 def test_a_repeated_setting_of_the_network_changes_nothing(line):
+    """Its caption says so, also if the line has no end."""
     system = protocol.System({"a": bully.Member([], ["b"]), "b": bully.Member(["a"], [])})
     run = protocol.simulate(system, faults=[f"at 10 {line}", f"at 20 {line}"], duration_ms=30)
     captions = [frame.scene.caption.en for frame in protocol.views.film(run).frames]
