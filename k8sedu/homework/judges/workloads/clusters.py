@@ -209,7 +209,9 @@ def film_of_student(page: str, names: Mapping[str, str]) -> str:
         data = TRUNCATED_NAME.sub(
             lambda start: restore_student_names(USUAL, names)[: len(start[0])], data
         )
-        packed = gzip.compress(restore_student_names(data, names).encode(), 4, mtime=0)
+        data = restore_student_names(data, names)
+        # This runs for every student, so speed matters more than size.
+        packed = gzip.compress(data.encode(), compresslevel=4, mtime=0)
         return base64.b64encode(packed).decode()
 
     return re.sub(r'(?<=class="k8sedu-data">)([^<]+)', repack, page, count=1)
