@@ -269,11 +269,14 @@ def test_a_slow_phone_shows_the_first_lesson_soon(
             plain_ms = float(page.evaluate("document.documentElement.dataset.took"))
         return text["startTime"] / plain_ms, film_ms / plain_ms
 
+    # The plain page mostly waits for the network, and the film also needs the processor. On a
+    # shared machine, single turns with the same page therefore range from 1.3 to 1.9.
+    film_target = Target(goal=1.5, bound=1.8)
     targets = {
         "a lesson's text on a slow phone / a plain page of 400 kB": 0.4,
-        "a lesson's first film on a slow phone / a plain page of 400 kB": 1.5,
+        "a lesson's first film on a slow phone / a plain page of 400 kB": film_target,
     }
-    expect(measure, targets)
+    expect(measure, targets, turns=5)
 
 
 @pytest.mark.needs("npm")
