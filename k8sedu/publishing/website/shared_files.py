@@ -22,6 +22,7 @@ from pathlib import Path
 
 from k8sedu.host.files import write_whole
 from k8sedu.markup.embedding import read_data_uri
+from k8sedu.publishing.website.small_charts import minify_chart
 
 FOLDER = "shared"
 MIN_PART_LENGTH = 10_000
@@ -46,16 +47,6 @@ PARTS = (
 """The other parts: the pattern that finds a part in a page, the extension of its file, and the link
 to this file.
 """
-
-LINES = re.compile(rb' d="[^"]*"')
-"""Matches the coordinates of an SVG path."""
-DIGITS = re.compile(rb"(\.\d\d)\d+")
-"""Digits after the second decimal. They move a line by less than 0.01 pt, but take up to a quarter
-of a chart's size.
-"""
-COMMAND = re.compile(rb"\s*([MLQCz])\s*")
-"""Matches a drawing command in them, with the spaces around it."""
-INDENT = re.compile(rb"\n +(?=</?(?:g|defs|path|use)\b)")
 
 START = """{{
 const file = document.currentScript, script = (parts) => Object.assign(document.createElement("script"), parts);
@@ -106,7 +97,7 @@ def extract_shared_files(page: str, site: Path, path: str) -> tuple[str, list[st
         is_chart = extension == "svg"
         if len(match[1]) < (MIN_PICTURE_LENGTH if is_chart else MIN_PART_LENGTH):
             return match[0]
-        content = _minify_chart(read_data_uri(match[1])) if is_chart else match[1].encode()
+        content = minify_chart(read_data_uri(match[1])) if is_chart else match[1].encode()
         return link.format(write_shared(content, extension))
 
     page = PLAYER.sub(link_player, page)
@@ -114,13 +105,3 @@ def extract_shared_files(page: str, site: Path, path: str) -> tuple[str, list[st
         page = pattern.sub(partial(link_part, extension=extension, link=link), page)
     page = MODULE.sub(link_module, page)
     return page, sorted(set(names))
-
-
-def _minify_chart(chart: bytes) -> bytes:
-    """Return a chart with two decimals in the coordinates of its lines, and no needless spaces.
-
-    >>> _minify_chart(b'<path d="M 1.23456 7.5"/><text>1.23456</text>')
-    b'<path d="M1.23 7.5"/><text>1.23456</text>'
-    """
-    chart = INDENT.sub(b"", chart)
-    return LINES.sub(lambda line: COMMAND.sub(rb"\1", DIGITS.sub(rb"\1", line[0])), chart)
