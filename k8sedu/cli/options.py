@@ -175,7 +175,7 @@ live_options = combine_options(
     click.option(
         "--live",
         is_flag=True,
-        help="Let labs run in the reader's browser; adds Python to the output (17 MB).",
+        help="Let labs run in the reader's browser; adds Python to the output (20 MB).",
     ),
     click.option(
         "--pyodide",

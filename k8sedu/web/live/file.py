@@ -40,7 +40,7 @@ def live_page(laboratory: Explorer, *, pyodide_folder: Path | None = None) -> st
     """Return a laboratory and its whole session as one HTML page that runs in any browser without a
     network.
 
-    The size of the page is 11 MB, or 17 MB for Borg and Kubernetes.
+    The size of the page is 12 MB, or 20 MB for Borg and Kubernetes.
 
     Args:
         laboratory: the laboratory, such as `raft.lab()`.
