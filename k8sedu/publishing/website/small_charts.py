@@ -15,8 +15,8 @@ DIGITS = re.compile(rb"(\.\d\d)\d+")
 """Digits after the second decimal. They move a line by less than 0.01 pt, but take up to a quarter
 of a chart's size.
 """
-COMMAND = re.compile(rb"\s*([MLQCz])\s*")
-"""Matches a drawing command in them, with the spaces around it."""
+COMMAND = re.compile(rb"\s*([MLQCz-])\s*")
+"""Matches a drawing command or a minus sign in them, with the spaces around it."""
 INDENT = re.compile(rb"\n +(?=</?(?:g|defs|path|use)\b)")
 
 MATPLOTLIB_FIGURE = b'<g id="figure_1"'
@@ -24,6 +24,7 @@ COMMENT = re.compile(rb"\s*<!--.*?-->", re.DOTALL)
 TAG = re.compile(rb"<(?:g|path|use|clipPath)\b[^>]*>")
 """Matches the opening tag of a shape or of a group. Text is outside of these tags."""
 POSITION = re.compile(rb' [xy]="[^"]*"|translate\([^)]*\)')
+STYLE_SEPARATOR = re.compile(rb"([:;]) ")
 ID = re.compile(rb' id="([^"]*)"')
 REFERENCE = re.compile(rb'(?:(?<=href="#)|(?<=url\(#))[^")]+')
 """Matches the id in `href="#glyph"` and in `url(#frame)`."""
@@ -57,5 +58,6 @@ def _shorten_tag(match: re.Match[bytes], new_ids: dict[bytes, bytes]) -> bytes:
     tag = POSITION.sub(lambda position: DIGITS.sub(rb"\1", position[0]), match[0])
     tag = ID.sub(lambda name: b' id="%s"' % new_ids[name[1]] if name[1] in new_ids else b"", tag)
     tag = REFERENCE.sub(lambda name: new_ids.get(name[0], name[0]), tag)
+    tag = STYLE_SEPARATOR.sub(rb"\1", tag)
     tag = tag.replace(b" xlink:href=", b" href=")
     return SHIFTED_LETTER.sub(rb'\1 x="\2"/>', tag)
