@@ -66,10 +66,13 @@ IN_SMALL = None
 """The tests in `tests/browser` play films in the same browser, so there is no small version."""
 
 
-def usual_ms(times: list[float]) -> float:
-    """Return the mean of the middle half. A median would show only the clock's ticks."""
-    quarter = len(times) // 4
-    return statistics.mean(sorted(times)[quarter : len(times) - quarter])
+def estimate_undisturbed_ms(times: list[float]) -> float:
+    """Return the mean of the fastest fifth. A single time would show only the clock's ticks.
+
+    A quarter of the frames start a step. On two cores, the browser's other threads interrupt up to
+    half of all frames, and an interruption lasts longer than the frame itself.
+    """
+    return statistics.mean(sorted(times)[: len(times) // 5])
 
 
 def bare_frames_per_frame(page: Any) -> float:
@@ -86,7 +89,8 @@ def bare_frames_per_frame(page: Any) -> float:
     page.evaluate(f"() => {{ {PLAYER}.frameTimes.length = 0; {PLAYER}.toggle(); }}")
     page.wait_for_function(f"() => {PLAYER}.frameTimes.length >= {FRAMES}", timeout=120_000)
     times: list[float] = page.evaluate(f"() => {PLAYER}.frameTimes.slice(0, {FRAMES})")
-    return usual_ms(times) / usual_ms(page.evaluate("window.bareTimes"))
+    bare_times: list[float] = page.evaluate("window.bareTimes")
+    return estimate_undisturbed_ms(times) / estimate_undisturbed_ms(bare_times)
 
 
 def test_a_frame_costs_a_few_bare_frames(expect: Expect, browser: Any, tmp_path: Path) -> None:
@@ -103,4 +107,4 @@ def test_a_frame_costs_a_few_bare_frames(expect: Expect, browser: Any, tmp_path:
         page.close()
         return ratio
 
-    expect(measure, {"a frame of the player / moving 30 SVG circles": 26})
+    expect(measure, {"an undisturbed frame of the player / moving 30 SVG circles": 12}, turns=3)
