@@ -35,15 +35,19 @@ DIFFERENT: dict[str, str] = {
     "chance": r"describe (rs|limitrange defaults)$|reason=TaintManagerEviction|helm status",
 }
 """Reason for a difference → the affected lines. docs/reference/kubectl-reference.md has them."""
+NOTICE = re.compile(r"^(Warning:|  Normal  Simplified  <age>  kubelet ) this simulation ")
+"""The start of a line in which the cluster says what it guesses, as a warning or as an event."""
 
 
-def without_guess(stdout, stderr, code):
-    """Return an output without the expected warning about the unknown image of a DaemonSet."""
-    guess = (
-        'Warning: this simulation does not know the image "fluentd:1.16", and assumes that it runs'
-        " until it is stopped; a wrong name or tag goes unnoticed"
-    )
-    return stdout, stderr.removeprefix(guess), code
+def remove_notices(output):
+    """Return an output without the notices, which no real cluster prints."""
+    return "\n".join(line for line in output.split("\n") if not NOTICE.match(line))
+
+
+def is_same(step):
+    """Return whether a step has its recorded output and exit status, apart from notices."""
+    stdout, stderr, code = step.here
+    return (remove_notices(stdout), remove_notices(stderr), code) == step.there
 
 
 @pytest.fixture(scope="module")
@@ -66,7 +70,7 @@ def test_real_clients_print_what_they_printed_before_a_real_cluster(
     )
     with ServedCluster(settings, token="") as served:
         steps = list(replay(conformance_path, served, tmp_path))
-    others = [step for step in steps if without_guess(*step.here) != step.there]
+    others = [step for step in steps if not is_same(step)]
     measured[name] = len(steps) - len(others), len(steps)
     unknown = [
         step
@@ -85,7 +89,8 @@ def test_ninety_five_of_a_hundred_steps_print_the_same(
     """This includes steps with a known reason; the percentage is printed."""
     if len(measured) < ALL:
         pytest.skip(
-            f"needs all {ALL} scenarios in one process: run this file with -m '', without -n"
+            f"needs all {ALL} scenarios in one process, but {len(measured)} ran: run this file with"
+            " -m '', without -n, and with the complete recordings in K8SEDU_CONFORMANCE"
         )
     same, steps = (sum(each) for each in zip(*measured.values(), strict=True))
     pytestconfig.get_terminal_writer().line(
