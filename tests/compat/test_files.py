@@ -52,6 +52,7 @@ MARKS = {
     # Program 07 repeats the same actions in the usual run.
     "0.8.0/programs/06_lab_controls.py": pytest.mark.nightly,
     "0.8.0/programs/08_recipes.py": pytest.mark.nightly,
+    "0.8.0/programs/18_classes.py": pytest.mark.needs("sandbox"),
 }
 """A stored file → what its tests need."""
 
