@@ -30,6 +30,7 @@ from k8sedu.sim.kinds import Kind
 PAGES = Path(__file__).parent.parent / "reference" / "api"
 LONGEST_DEFAULT = 40
 WIDTH = 80
+TAKES_KEYWORDS = "Pass these settings by keyword, and read them by name. A release may add more."
 
 
 def _is_ours(value: Any) -> bool:
@@ -58,6 +59,13 @@ def _further_names() -> dict[ModuleType, dict[str, Any]]:
         else:
             values[module] = {name: getattr(module, name) for name in names}
     return values
+
+
+@cache
+def list_settings() -> list[type]:
+    """Return the named tuples that `settings.txt` lists."""
+    lines = (PAGES / "settings.txt").read_text(encoding="utf-8").splitlines()
+    return [named(line) for line in lines if not line.startswith("#")]
 
 
 @cache
@@ -197,6 +205,8 @@ def _member(path: str, name: str, value: Any) -> str:
     elif len(text := repr(value)) <= WIDTH and "<" not in text:
         parts.append(code(f"{short} = {text}", "python"))
     parts.append(docstring(_doc(value, name)))
+    if inspect.isclass(value) and value in list_settings():
+        parts.append(TAKES_KEYWORDS)
     if inspect.isclass(value):
         parts += [_fields(value), *_methods(value)]
     return "\n\n".join(parts) + "\n"

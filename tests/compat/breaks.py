@@ -1,7 +1,7 @@
 """Find what no longer works for a program that uses a recorded name, as one sentence each.
 
 Additions break no program, so they are never reported: a new name, a new argument with a default, a
-new command or flag, a new last field of a named tuple.
+new command or flag. `tuples.py` reports a named tuple with another field.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The public interface of k8sedu as lines of text, and how to record it for a release:
 
-    python tests/compat/surface.py VERSION COMMIT
+    PYTHONPATH=tests python -m compat.surface VERSION COMMIT
 
 Public is what the API reference lists, and every command. The lists of releases up to 0.4.0 have
 every name without a leading underscore. A release's `api.txt` has a heading for each module, then a
@@ -35,6 +35,8 @@ from types import ModuleType
 from typing import Any, NamedTuple
 
 import click
+
+from compat.tuples import format_lengths
 
 HERE = Path(__file__).parent
 COMMANDS = "commands"
@@ -259,12 +261,21 @@ def recorded(*, before: str | None = None) -> list[Entry]:
     return [entry for file in files for entry in parse(file.read_text(encoding="utf-8"))]
 
 
+def list_full_names(entries: Iterable[Entry]) -> list[str]:
+    """Return the names as a program writes them, without the modules and the commands."""
+    return [
+        f"{entry.module}.{entry.name}"
+        for entry in entries
+        if entry.name and entry.module != COMMANDS
+    ]
+
+
 def _numbers(version: str) -> list[int]:
     return [int(number) for number in version.split(".")]
 
 
 def record(version: str, commit: str) -> None:
-    """Write the `api.txt` of a release from its commit."""
+    """Write the `api.txt` and the `tuples.txt` of a release from its commit."""
     assert _numbers(version) >= [0, 5], f"the list of {version} has every name, and stays as it is"
     archive = subprocess.run(
         ["git", "archive", commit], cwd=HERE.parents[1], stdout=subprocess.PIPE, check=True
@@ -275,10 +286,12 @@ def record(version: str, commit: str) -> None:
     ):
         tar.extractall(folder, filter="data")
         entries = set(_all_entries(Path(folder)))
+        lengths = format_lengths(list_full_names(entries))
     found = sys.modules["k8sedu"].__version__
     assert found == version, f"{commit} is release {found}, expected {version}"
     text = as_text(entries - set(recorded(before=version)))
     (HERE / version / "api.txt").write_text(text, encoding="utf-8", newline="\n")
+    (HERE / version / "tuples.txt").write_text(lengths, encoding="utf-8", newline="\n")
 
 
 if __name__ == "__main__":

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from compat import surface
+from compat import surface, tuples
 from compat.breaks import breaks, decisions
-from compat.stored import HERE, RELEASES, name_of
+from compat.stored import HERE, RELEASES, name_of, stored
 from compat.surface import Entry
 
 pytestmark = pytest.mark.filterwarnings(
@@ -57,7 +57,7 @@ def test_every_decision_has_a_reason() -> None:
 def test_every_release_has_its_names(release: Path) -> None:
     """A release without a list would be guarded by nothing."""
     file = release / "api.txt"
-    assert file.is_file(), f"write it: python tests/compat/surface.py {release.name} COMMIT"
+    assert file.is_file(), f"write it: python -m compat.surface {release.name} COMMIT"
     text = file.read_text(encoding="utf-8")
     assert surface.as_text(surface.parse(text)) == text
 
@@ -88,6 +88,34 @@ def test_the_next_list_has_only_the_reference() -> None:
     assert sum(entry.module == "k8sedu.kube.api.quantity" for entry in entries) == 2
     assert "k8sedu.raft.sim.world:" not in names
     assert breaks(entries, {}) == set()
+
+
+PRINT_CHANGED_TUPLES = """import json, sys
+sys.path.append(sys.argv[1])
+from compat import tuples
+print(json.dumps(sorted(tuples.list_changes(tuples.parse_lengths(sys.stdin.read())))))"""
+
+
+@pytest.mark.parametrize("file", stored("tuples.txt"), ids=name_of)
+def test_a_returned_tuple_keeps_its_length(file: Path) -> None:
+    """A program that unpacks a result keeps working. Only settings may gain fields."""
+    done = subprocess.run(
+        [sys.executable, "-c", PRINT_CHANGED_TUPLES, str(HERE.parent)],
+        input=file.read_bytes(),
+        stdout=subprocess.PIPE,
+        check=True,
+    )
+    assert json.loads(done.stdout) == []
+
+
+def test_the_latest_release_has_its_tuples() -> None:
+    """The list has classes, results and fields, but no settings."""
+    lengths = tuples.parse_lengths((RELEASES[-1] / "tuples.txt").read_text(encoding="utf-8"))
+    assert lengths["k8sedu.raft.Entry"] == [4]
+    assert lengths["k8sedu.workload.Workload.job_of"] == [9]
+    assert lengths["k8sedu.workload.Workload.jobs"] == [9]
+    assert "k8sedu.raft.Config" not in lengths
+    assert all(map(tuples.is_named_tuple, tuples.list_settings()))
 
 
 # -- planted changes -------------------------------------------------------------------------------
@@ -166,6 +194,43 @@ def test_a_planted_change_is_found(plant: Plant, old: str, new: str, sentences: 
     released = plant(RELEASED)
     plant(RELEASED.replace(old, new))
     assert breaks(released, {}) == {f"planted.{sentence}" for sentence in sentences}
+
+
+WITH_TUPLES = """
+from __future__ import annotations
+from typing import NamedTuple
+class _Vote(NamedTuple):
+    voter: str
+class Entry(NamedTuple):
+    term: int
+Pair = tuple[int, int]
+def split() -> tuple[str, str]: pass
+def pair() -> Pair | None: pass
+def names() -> tuple[str, ...]: pass
+class Node:
+    last: Entry
+    @property
+    def votes(self) -> list[_Vote]: pass
+"""
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "names"),
+    [
+        ("term: int", "term: int; data: str = ''", {"Entry", "Node.last"}),
+        ("voter: str", "voter: str; term: int = 0", {"Node.votes"}),
+        ("tuple[str, str]", "tuple[str, str, str]", {"split"}),
+        ("tuple[int, int]", "tuple[int]", {"pair"}),
+        ("tuple[str, ...]", "list[str]", set()),
+        ("term: int", "term: float", set()),
+    ],
+)
+def test_a_planted_field_is_found(plant: Plant, old: str, new: str, names: set[str]) -> None:
+    """A tuple of another length is reported wherever a program can get it."""
+    text = tuples.format_lengths(surface.list_full_names(plant(WITH_TUPLES)))
+    plant(WITH_TUPLES.replace(old, new))
+    changes = tuples.list_changes(tuples.parse_lengths(text))
+    assert {change.split()[0] for change in changes} == {f"planted.{name}" for name in names}
 
 
 def test_a_removed_module_is_reported_once(plant: Plant, tmp_path: Path) -> None:
