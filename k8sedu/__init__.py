@@ -67,7 +67,7 @@ if TYPE_CHECKING:
 
     service = _proxy
 
-__version__ = "0.8.0"
+__version__ = "0.9.0"
 
 install()
 attach(__name__, "__version__")
