@@ -147,7 +147,7 @@ def _own_settings(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
 @pytest.fixture(autouse=True)
 def _current_defaults() -> Iterator[None]:
     """Undo the `set_defaults` of a lesson or an assignment."""
-    with use_defaults(CURRENT.since):
+    with use_defaults(CURRENT.version):
         yield
 
 

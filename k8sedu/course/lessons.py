@@ -18,7 +18,7 @@ from k8sedu.course.reader.copies import install_lessons as install_lessons  # no
 from k8sedu.course.steps.attempts import KERNEL
 from k8sedu.course.steps.predictions import Comparison, Kind, Memory, Prediction, Text, question_of
 from k8sedu.course.steps.verdict import verdict as verdict  # noqa: PLC0414 (lessons call it)
-from k8sedu.defaults import CURRENT, ORIGINAL, set_defaults
+from k8sedu.defaults import FIRST_CORRECTED, ORIGINAL, require_defaults, set_defaults
 from k8sedu.errors import ViolationWarning
 from k8sedu.host.format_numbers import report_unsaved
 from k8sedu.language import Words, language
@@ -90,9 +90,9 @@ def _support_earlier_edition(lesson: str, edition: int) -> None:
     if edition not in range(1, newest_edition(lesson)):
         if edition > 1:
             # Actions that were stored in an earlier edition must not bring back its older labs.
-            set_defaults(CURRENT.since)
+            require_defaults(FIRST_CORRECTED)
         return
-    set_defaults(ORIGINAL.since)
+    set_defaults(ORIGINAL.version)
     # The reader of a page or a deck has no notebook to rename.
     if _Current.progress().is_on:
         text = NEW_EDITION.in_()

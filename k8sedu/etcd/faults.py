@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from k8sedu.corrections import Correction
 from k8sedu.etcd import commands
 from k8sedu.etcd.api import TxnRequest, to_bytes
 from k8sedu.etcd.errors import UnhealthyError
@@ -65,15 +66,16 @@ _SENDER = re.compile(r"([^\W\d][\w.-]*)\s*[:：]\s*(.*)")
 @servers.crash.on("server", "client").does
 def crash(world: Cluster, *, node: str) -> Outcome:
     """Crash a member, which keeps its disk, or a client, which disappears silently."""
+    heeds_status = world.defaults.has(Correction.CRASH_IN_ANY_STATE)
     if node not in world.people:
         member = world.members[node]
         # Before its correction, the model let a member that was down already save its database.
-        if member.status != "stopped" or not world.is_corrected:
+        if member.status != "stopped" or not heeds_status:
             member.write_database(now_us=world.now_us)
         return servers.crash.do(world, node=node)
     status = world.people[node].status
     # Before its correction, the model could not crash a paused client.
-    if status == "stopped" or (status == "paused" and not world.is_corrected):
+    if status == "stopped" or (status == "paused" and not heeds_status):
         return shared.blame_status(status, wanted="stopped")
     world.people[node].crash()
     world.record("client_crash", node)
@@ -206,7 +208,8 @@ def _endangers_majority(world: Cluster, voters: Sequence[str], learners: Sequenc
     size = len(members.voters)
     release = world.members[leader.name].etcd.store.release
     # Before its correction, the model knew this fix only for etcd 3.5.
-    has_fix = release.adds_with_a_member_down and (world.is_corrected or release[:2] == (3, 5))
+    knows_fix = world.defaults.has(Correction.ADD_WITH_MEMBER_DOWN) or release[:2] == (3, 5)
+    has_fix = release.adds_with_a_member_down and knows_fix
     # To add a member, older releases need all voters, and newer ones a majority of the new size.
     # To remove an active member, the remaining active ones must be a majority of the new size.
     needed = majority(size + 1) if has_fix else size

@@ -9,7 +9,17 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import ETCD, ORIGINAL, get_defaults
+from k8sedu.corrections import Correction
+from k8sedu.defaults import (
+    CURRENT,
+    ETCD,
+    ORIGINAL,
+    get_defaults,
+    read_defaults,
+    read_stored_defaults,
+    rename_older_setting,
+    write_stored_defaults,
+)
 from k8sedu.etcd.faults import CLIENT, FAULTS, check_line
 from k8sedu.etcd.releases import Release
 from k8sedu.limits import CLIENTS, KEYS
@@ -29,7 +39,14 @@ from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.sim.faults import Fault, FaultError, check_faults
 from k8sedu.sim.network import Network
 from k8sedu.sim.scenario import Scenario
-from k8sedu.sim.settings import Reader, SimulationError, instance, switch, whole_number_rule
+from k8sedu.sim.settings import (
+    Reader,
+    SimulationError,
+    instance,
+    read_version,
+    switch,
+    whole_number_rule,
+)
 from k8sedu.trace import Frozen
 
 MEMBERS_MAX = 9
@@ -54,8 +71,8 @@ READER = Reader(
     **SHARED_RULES,
     **dict.fromkeys(("quota_bytes", "snapshot_count", "catch_up_entries"), whole_number_rule()),
     **dict.fromkeys(("order", "page_records"), whole_number_rule(3)),
-    **dict.fromkeys(("lease_checkpoints", "strict_reconfig_check"), switch),
-    **dict.fromkeys(("legacy_requests", "is_corrected"), switch),
+    **dict.fromkeys(("lease_checkpoints", "strict_reconfig_check", "legacy_requests"), switch),
+    defaults=read_version,
     min_ttl_s=whole_number_rule(1),
     release=instance(str),
 )
@@ -176,8 +193,8 @@ class Parameters(NamedTuple):
         strict_reconfig_check: Refuse membership changes that endanger the majority.
         legacy_requests: Handle requests as k8sedu 0.6.0 did, not as etcd does. A fork sets this if
             it cannot repeat the past of a stored run otherwise.
-        is_corrected: Whether requests and watches have the corrections of k8sedu 0.8.0. A scenario
-            that turns this off also gets the earlier defaults for `release` and `etcd_rules`.
+        defaults: The version of k8sedu whose corrections the run has. In a scenario, it also
+            selects that version's `release` and `etcd_rules`.
     """
 
     size: int = 3
@@ -200,7 +217,7 @@ class Parameters(NamedTuple):
     quota_bytes: int = 0
     strict_reconfig_check: bool = True
     legacy_requests: bool = False
-    is_corrected: bool = True
+    defaults: str = CURRENT.version
 
     @property
     def names(self) -> tuple[str, ...]:
@@ -254,14 +271,15 @@ class Parameters(NamedTuple):
 
     def frozen(self) -> Frozen:
         """Convert to plain values, for the trace."""
-        frozen = Frozen(freeze_parameters(self, "etcd"))
-        # Runs from before the corrections lack this setting, and must keep their digests.
-        return frozen if self.is_corrected else frozen.without("is_corrected")
+        values = freeze_parameters(self, "etcd")
+        defaults = read_defaults(values.pop("defaults"))
+        return Frozen(values | write_stored_defaults(defaults))
 
     @classmethod
     def thaw(cls, frozen: Mapping[str, Any]) -> Parameters:
         """Convert from the plain values of a trace, including one loaded from a file."""
-        return thaw_parameters(cls, {"is_corrected": False, **frozen}, "etcd")
+        values = rename_older_setting(frozen) | {"defaults": read_stored_defaults(frozen).version}
+        return thaw_parameters(cls, values, "etcd")
 
 
 def read_scenario(scenario: Scenario) -> tuple[Parameters, int]:
@@ -270,25 +288,27 @@ def read_scenario(scenario: Scenario) -> tuple[Parameters, int]:
     Raises:
         SimulationError: the scenario is for a different system, or has an unknown setting.
     """
-    settings = scenario.parameters
-    is_current = get_defaults().is_corrected and not settings.get("legacy_requests")
-    defaults = _choose_defaults(is_corrected=bool(settings.get("is_corrected", is_current)))
-    return read_settings(scenario, Parameters, "etcd", defaults=defaults)
+    settings = rename_older_setting(scenario.parameters)
+    implied = ORIGINAL if settings.get("legacy_requests") else get_defaults()
+    version = READER.read({"defaults": settings.get("defaults", implied.version)})["defaults"]
+    scenario = scenario._replace(parameters=Frozen(settings, defaults=version))
+    return read_settings(scenario, Parameters, "etcd", defaults=_build_usual_parameters(version))
 
 
 def write_scenario(parameters: Parameters, *, seed: int, name: str = "scenario") -> Scenario:
     """Return the scenario that `read_scenario` converts to these parameters and this seed."""
-    defaults = _choose_defaults(is_corrected=parameters.is_corrected)
+    usual = _build_usual_parameters(parameters.defaults)
     # This setting selects the other defaults, so it is compared with what a reader would assume.
-    defaults = defaults._replace(is_corrected=not parameters.legacy_requests)
-    return write_settings(parameters, "etcd", seed=seed, name=name, defaults=defaults)
+    implied = ORIGINAL if parameters.legacy_requests else CURRENT
+    usual = usual._replace(defaults=implied.version)
+    return write_settings(parameters, "etcd", seed=seed, name=name, defaults=usual)
 
 
-def _choose_defaults(*, is_corrected: bool) -> Parameters:
-    if is_corrected:
-        return Parameters()
-    config = ETCD_CONFIG._replace(etcd_rules=False)
-    return Parameters(config=config, release=ORIGINAL.etcd, is_corrected=False)
+def _build_usual_parameters(version: str) -> Parameters:
+    """Return what a scenario need not state in a release of k8sedu."""
+    defaults = read_defaults(version)
+    config = ETCD_CONFIG._replace(etcd_rules=defaults.has(Correction.ETCD_RAFT_RULES))
+    return Parameters(config=config, release=defaults.etcd, defaults=defaults.version)
 
 
 @lru_cache(maxsize=4_096)

@@ -4,6 +4,9 @@ Every table is organized by today's module. `k8sedu/loading/renamed_calls.py` ap
 module when the module is loaded. A row is right only if the meaning is the same under both names.
 """
 
+_DEFAULTS = {"is_corrected": "defaults"}
+"""The setting `defaults` also takes the two values of this switch."""
+
 KEYWORDS = {
     "k8sedu.borg.sim.estimates": {"Estimates.record_usage": {"news": "differences"}},
     "k8sedu.borg.sim.machines": {"Machines": {"told": "on_event"}},
@@ -26,8 +29,11 @@ KEYWORDS = {
     },
     "k8sedu.docker.sim.run": {"Run.apply_plan_line": {"order": "command"}},
     "k8sedu.etcd.agreement": {"Agreement.check_applied_entry": {"now": "result"}},
+    "k8sedu.etcd.etcdserver.server": {"Server": _DEFAULTS},
     "k8sedu.etcd.lab.lease_actions": {"CrashMarkers.handle": {"m": "moment"}},
+    "k8sedu.etcd.parameters": {"Parameters": _DEFAULTS},
     "k8sedu.etcd.sim.clients": {"Client": {"habit": "behavior"}},
+    "k8sedu.etcd.store.lease": {"Lessor": _DEFAULTS},
     "k8sedu.etcd.store.ranges": {"arrange": {"found": "kvs"}},
     "k8sedu.etcd.store.txn": {"holds": {"found": "kvs"}},
     "k8sedu.homework.assignment.split": {"checks": {"found": "test"}},
@@ -131,7 +137,8 @@ KEYWORDS = {
         "TerminatingServers.delete_now": {"told": "operations"},
     },
     "k8sedu.kube.proxy.lab.older.chapters": {"Chapter": {"bench": "state"}},
-    "k8sedu.kube.proxy.sim": {"simulate": {"plan": "script"}},
+    "k8sedu.kube.proxy.sim": {"simulate": {"plan": "script", **_DEFAULTS}},
+    "k8sedu.kube.proxy.sim.settings": {"RunSettings": _DEFAULTS},
     "k8sedu.kube.proxy.sim.cluster": {"ServiceCluster.create": {"found": "api_object"}},
     "k8sedu.kube.proxy.sim.manifests": {"read_manifests": {"given": "sources"}},
     "k8sedu.kube.proxy.sim.recording": {
@@ -196,7 +203,10 @@ KEYWORDS = {
     },
     "k8sedu.kube.sim.curl": {"Curl.fetch": {"given": "stdin"}},
     "k8sedu.kube.sim.load": {"Queue.after": {"crew": "backends"}},
+    "k8sedu.kube.sim.run": {"simulate": _DEFAULTS},
     "k8sedu.kube.sim.serving.served": {"ServedCluster": {"keeper": "store"}},
+    "k8sedu.kube.sim.settings": {"Settings": _DEFAULTS},
+    "k8sedu.kube.validation.validation": {"problems_of": _DEFAULTS},
     "k8sedu.kube.views.cluster.work": {"is_everywhere": {"found": "daemon_set"}},
     "k8sedu.protocol.random_search": {"_Archive.visit_rare": {"dice": "random"}},
     "k8sedu.protocol.sim.recording": {
@@ -635,6 +645,17 @@ MEMBERS = {
     "k8sedu.workload.views.decision.board": {"Task": {"held": "held_amount()"}},
 }
 """Module → class → older member → today's, as a path from the instance. Methods end with `()`."""
+
+_IS_CORRECTED = {"is_corrected": "k8sedu.defaults.compute_older_setting"}
+
+COMPUTED_MEMBERS = {
+    "k8sedu.etcd.etcdserver.server": {"Server": _IS_CORRECTED},
+    "k8sedu.etcd.parameters": {"Parameters": _IS_CORRECTED},
+    "k8sedu.etcd.store.lease": {"Lessor": _IS_CORRECTED},
+    "k8sedu.kube.proxy.sim.settings": {"RunSettings": _IS_CORRECTED},
+    "k8sedu.kube.sim.settings": {"Settings": _IS_CORRECTED},
+}
+"""Module → class → older member → the function that computes it from an instance."""
 
 REWRITTEN = {
     "k8sedu.kube.api.go_form": {"as_written": "k8sedu.kube.older_code.as_written"},

@@ -30,7 +30,7 @@ from types import ModuleType
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.contents import missing
-from k8sedu.loading.older_calls import KEYWORDS, MEMBERS, REWRITTEN
+from k8sedu.loading.older_calls import COMPUTED_MEMBERS, KEYWORDS, MEMBERS, REWRITTEN
 from k8sedu.loading.older_paths import RENAMED
 
 if TYPE_CHECKING:
@@ -70,7 +70,7 @@ def _group_older_names() -> dict[str, dict[str, str]]:
 
 
 OLDER_NAMES = _group_older_names()
-_WITH_OLDER_CALLS = {*KEYWORDS, *MEMBERS, *REWRITTEN}
+_WITH_OLDER_CALLS = {*KEYWORDS, *MEMBERS, *COMPUTED_MEMBERS, *REWRITTEN}
 
 
 class Finder:

@@ -16,7 +16,7 @@ from operator import attrgetter
 from types import FunctionType, ModuleType
 from typing import Any
 
-from k8sedu.loading.older_calls import KEYWORDS, MEMBERS, REWRITTEN
+from k8sedu.loading.older_calls import COMPUTED_MEMBERS, KEYWORDS, MEMBERS, REWRITTEN
 from k8sedu.loading.renamed import warn_about
 
 Function = Callable[..., Any]
@@ -32,6 +32,10 @@ def adapt(module: ModuleType) -> None:
         cls = getattr(module, name)
         for old, new in members.items():
             setattr(cls, old, _make_member_alias(cls, old, new))
+    for name, members in COMPUTED_MEMBERS.get(module.__name__, {}).items():
+        for old, path in members.items():
+            compute = importlib.import_module("pkgutil").resolve_name(path)
+            setattr(getattr(module, name), old, property(compute))
     for name, path in REWRITTEN.get(module.__name__, {}).items():
         setattr(module, name, _accept_older_form(getattr(module, name), path))
 

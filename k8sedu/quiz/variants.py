@@ -114,7 +114,7 @@ def _draw_unseen_variant(
     for _ in range(ATTEMPTS):
         try:
             # Both generators shipped with these defaults, and a printed sheet must keep its key.
-            with use_defaults(ORIGINAL.since):
+            with use_defaults(ORIGINAL.version):
                 variant = topic.draw(random)
         except UnsuitableError:
             continue

@@ -26,6 +26,7 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, SupportsIndex, cast
 
+from k8sedu.defaults import rename_older_setting
 from k8sedu.errors import warn_user
 from k8sedu.host.memory_guard import limit_run_memory
 from k8sedu.loading.suggestions import expected, suggests_keywords
@@ -207,6 +208,7 @@ class Reruns(NamedTuple):
                 run.
         """
         old = self.parameters_of(trace)
+        changes = rename_older_setting(changes)
         unknown = next((name for name in changes if name not in old._fields), None)
         if unknown is not None:
             advice = expected(unknown, old._fields, also=["seed"])

@@ -17,6 +17,7 @@ from functools import cache, wraps
 from inspect import signature
 from typing import Any, NamedTuple, ParamSpec, TypeAlias, TypeVar
 
+from k8sedu.defaults import DefaultsError, read_defaults
 from k8sedu.errors import K8sEduError, warn_user
 from k8sedu.host.memory_guard import limit_run_memory
 from k8sedu.limits import check_numbers
@@ -182,6 +183,20 @@ def switch(name: str, value: Any) -> bool:
     is_valid = isinstance(plain, int | float) and plain in (0, 1)
     expect(is_valid, f"{name} is {short(value)}", "True or False")
     return bool(plain)
+
+
+def read_version(name: str, value: Any) -> str:
+    """The rule for the setting `defaults`.
+
+    >>> read_version("defaults", "0.8")
+    '0.8.0'
+    """
+    try:
+        return read_defaults(to_plain(value)).version
+    except DefaultsError:
+        raise SimulationError(
+            f'{name} is {short(value)}, expected a version of k8sedu such as "0.8.0".'
+        ) from None
 
 
 def choice(names: Collection[Any]) -> Rule:

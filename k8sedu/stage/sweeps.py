@@ -68,7 +68,7 @@ def sweep(
     if workers is not None:
         workers = whole_number_rule(1, WORKERS.most)("workers", workers)
     axes = {name: _list_values(name, values) for name, values in settings.items()}
-    grid = Grid(partial(_run_trial, function, get_defaults().since), axes)
+    grid = Grid(partial(_run_trial, function, get_defaults().version), axes)
     TRIALS.check("the number of combinations", grid.size)
     return _build_table(grid, call_all(grid, executor=executor, workers=workers, progress=progress))
 
@@ -97,7 +97,7 @@ def _list_values(name: str, values: Any) -> Sequence[Any]:
 def _run_trial(function: Callable[..., Any], defaults: str, /, **settings: Any) -> Rows:
     """Call the user's function, and return its result as rows."""
     # A worker may make several calls at once, so no call may restore its earlier defaults.
-    if get_defaults().since != defaults:
+    if get_defaults().version != defaults:
         set_defaults(defaults)
     result = function(**settings)
     if isinstance(result, pd.Series | pd.DataFrame) and _may_have_row_numbers(result):

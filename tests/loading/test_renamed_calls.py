@@ -97,7 +97,8 @@ def test_each_keyword_leads_to_an_argument() -> None:
     """No row hides an argument of today."""
     for function, old, new in rows(KEYWORDS):
         parameters = inspect.signature(function).parameters
-        assert (old in parameters, new in parameters) == (False, True), (function, old)
+        takes_new = new in parameters or "settings" in parameters
+        assert (old in parameters, takes_new) == (False, True), (function, old)
 
 
 def test_each_older_parameter_leads_to_a_parameter() -> None:

@@ -27,6 +27,7 @@ from k8sedu.borg.views.cell_board import CellBoards
 from k8sedu.borg.views.consequences import find_line_consequence, find_next_placement
 from k8sedu.borg.views.decisions import Decision
 from k8sedu.borg.views.live.film import LiveFilm, count_shown_steps
+from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.language import Words
 from k8sedu.sim.faults import Fault
@@ -80,7 +81,7 @@ class Laboratory(ScriptLab):
         self.draft = Draft.of(plan.template) if plan.template else Draft()
         """The job that the controls describe, and that "Submit" will add."""
         self._opening = plan
-        self._is_as_released = not get_defaults().is_corrected
+        self._is_as_released = not get_defaults().has(Correction.RUNNING_LABS)
         trace = plan.run()
         has_new_start = plan == Plan.small()
         if has_new_start:
@@ -293,7 +294,7 @@ def lab(*, language: str | None = None, **plan: Any) -> Laboratory:
     """
     if plan:
         return Laboratory(Plan.new(**plan), language=language)
-    if not get_defaults().is_corrected:
+    if not get_defaults().has(Correction.RUNNING_LABS):
         return Laboratory(Plan.small(), language=language)
     laboratory = Laboratory(shop_cell.plan_shop(), language=language, opens_us=shop_cell.OPENS_US)
     laboratory.has_new_start = True

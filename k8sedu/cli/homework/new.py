@@ -8,11 +8,12 @@ import click
 
 from k8sedu.cli.options import INPUT_FILE
 from k8sedu.cli.output import claim, guard_outputs, outputs
+from k8sedu.defaults import CURRENT
 from k8sedu.language import plural
 
 PINNED = (
-    "added a cell that pins today's default releases; if a class got this assignment from k8sedu"
-    ' 0.7.0 or earlier, call k8sedu.set_defaults("0.7.0") in its first code block instead'
+    "added a cell that pins today's defaults; if a class got this assignment from an earlier"
+    ' k8sedu, name that version in its first code block instead: k8sedu.set_defaults("0.8.0")'
 )
 
 
@@ -23,16 +24,19 @@ def _is_edited(target: Path) -> bool:
     return b'"cells"' in content and not DRAFT.has_form(content)
 
 
-def _has_original_defaults(target: Path) -> bool:
-    """Return whether the notebook was made before 0.8.0, and other defaults could change its
-    answers. A class may be working on it.
+def _choose_pin(target: Path) -> str:
+    """Return the version to pin, or an empty string for none. An existing notebook keeps its
+    defaults, because a class may be working on it.
     """
     from k8sedu.homework.assignment import notebook, pinned_defaults
 
     try:
-        return pinned_defaults.needs_pin(pinned_defaults.join_code(notebook.read(target).cells))
+        existing = notebook.read(target)
     except (notebook.NotebookError, OSError):
-        return False
+        return CURRENT.version
+    if pinned_defaults.needs_pin(pinned_defaults.join_code(existing.cells)):
+        return ""  # it was made before 0.8.0
+    return pinned_defaults.find_added_pin(existing) or CURRENT.version
 
 
 @click.command("new")
@@ -64,8 +68,8 @@ def command(text: Path) -> None:
     older = drafts.add_older_seal(data)
     if target.is_file() and target.read_bytes() == notebook.to_text(older).encode():
         data = older  # an unchanged text keeps its edition, which a class may be working on
-    elif not _has_original_defaults(target):
-        pinned = drafts.add_pin(data)
+    elif version := _choose_pin(target):
+        pinned = drafts.add_pin(data, version)
         if pinned is not data and not target.is_file():
             click.echo(f"note: {PINNED}", err=True)
         data = pinned

@@ -25,7 +25,7 @@ from functools import partial
 from random import Random
 from typing import Any, Protocol
 
-from k8sedu.defaults import get_defaults
+from k8sedu.defaults import get_defaults, rename_older_setting
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.api import Header, LeaseKeepAliveRequest, LeaseTimeToLiveRequest
 from k8sedu.etcd.cluster_api import (
@@ -151,8 +151,8 @@ class Group:
         defaults = get_defaults()
         self.options: dict[str, Any] = {
             "release": defaults.etcd,
-            "is_corrected": defaults.is_corrected,
-            **options,
+            "defaults": defaults.version,
+            **rename_older_setting(options),
         }
         self.seed = seed
         self.epoch_ms = epoch_ms

@@ -22,6 +22,7 @@ from collections.abc import Callable, Iterable
 from random import Random
 from typing import Any
 
+from k8sedu.corrections import Correction
 from k8sedu.etcd.api import (
     HashKVRequest,
     Header,
@@ -348,7 +349,8 @@ def proposal_target(node: Node) -> str | None:
 
 def drops_writes(node: Node, etcd: Server) -> bool:
     """Return whether a member refuses writes, because it is transferring leadership."""
-    return node.role == "leader" and node.transferee is not None and etcd.is_corrected
+    is_transferring = node.role == "leader" and node.transferee is not None
+    return is_transferring and etcd.defaults.has(Correction.DROPPED_WRITES)
 
 
 def follow_leadership(node: Node, lessor: Lessor, *, now_ms: int, election_ms: int) -> str:

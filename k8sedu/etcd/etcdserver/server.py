@@ -16,7 +16,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from k8sedu.defaults import get_defaults
+from k8sedu.corrections import Correction
+from k8sedu.defaults import read_defaults
 from k8sedu.etcd.api import (
     AlarmRequest,
     AlarmResponse,
@@ -90,17 +91,17 @@ class Server:
         lease_checkpoints: bool = False,
         quota_bytes: int = 0,
         timeout_ms: int = TIMEOUT_MS,
-        is_corrected: bool | None = None,
+        defaults: str | None = None,
     ) -> None:
-        self.is_corrected = get_defaults().is_corrected if is_corrected is None else is_corrected
-        """Whether requests get the answers that k8sedu 0.8.0 corrected."""
+        self.defaults = read_defaults(defaults)
+        """The release of k8sedu whose answers requests get."""
         self.lessor = Lessor(
             min_ttl_s=min_ttl_s,
             is_primary=is_primary,
             checkpoints=lease_checkpoints,
             # A revocation is proposed again only when the first attempt must have timed out.
-            retry_ms=timeout_ms if self.is_corrected else RETRY_MS,
-            is_corrected=self.is_corrected,
+            retry_ms=timeout_ms if self.defaults.has(Correction.EXPIRED_LEASES) else RETRY_MS,
+            defaults=self.defaults.version,
         )
         self.store = Store(
             order=order,
@@ -171,9 +172,11 @@ class Server:
         """Return whether a request is a KeepAlive that cannot be answered yet. Its lease has run
         out, but survives if the leader changes before the revocation is committed.
         """
-        if not self.is_corrected or not isinstance(request, LeaseKeepAliveRequest):
-            return False
-        return self.lessor.has_expired(request.ID, now_ms=now_ms)
+        return (
+            isinstance(request, LeaseKeepAliveRequest)
+            and self.defaults.has(Correction.EXPIRED_LEASES)
+            and self.lessor.has_expired(request.ID, now_ms=now_ms)
+        )
 
     def prepare(self, request: Any) -> Any:
         """Check a request before it is proposed, and set values that must be the same on all

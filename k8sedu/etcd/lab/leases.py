@@ -14,6 +14,8 @@ from dataclasses import replace
 from operator import attrgetter
 from typing import Any, NamedTuple, cast
 
+from k8sedu.corrections import Correction
+from k8sedu.defaults import read_stored_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import words_of
 from k8sedu.etcd.lab.cluster import SETTLE_US, ClusterLab
@@ -227,7 +229,7 @@ class LeaseLaboratory(ClusterLab):
             self._leave_example()
             event = event._replace(time_us=self.now_us)
         # Stored sessions need their runs to end where release 0.7.0 ended them.
-        self._awaits_expiry = self._is_corrected or action in ACTIONS
+        self._awaits_expiry = self._is_running_lab or action in ACTIONS
         film = super().handle_event(event)
         if action in ACTIONS or action == PROMPT:
             self._example_end_us = None
@@ -265,7 +267,7 @@ class LeaseLaboratory(ClusterLab):
 
     def outlasts_action(self, line: LineRecord) -> bool:
         """Up to release 0.7.0, an action in this view replaced the later requests, too."""
-        if self._is_corrected:
+        if self._is_running_lab:
             return super().outlasts_action(line)
         return ScriptLab.outlasts_action(self, line)
 
@@ -288,8 +290,8 @@ class LeaseLaboratory(ClusterLab):
     # -- implementation ----------------------------------------------------------------------------
 
     @property
-    def _is_corrected(self) -> bool:
-        return bool(self.trace.parameters.get("is_corrected"))
+    def _is_running_lab(self) -> bool:
+        return read_stored_defaults(self.trace.parameters).has(Correction.RUNNING_LABS)
 
     def _read_action(self, time_us: int, name: str = "") -> LeaseAction:
         moments = cast("_FilmWithHandles", self._view_film).film.reading.moments

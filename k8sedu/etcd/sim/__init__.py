@@ -24,7 +24,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, cast
 
-from k8sedu.defaults import get_defaults
+from k8sedu.defaults import get_defaults, read_defaults
 from k8sedu.errors import warn_user
 from k8sedu.etcd.agreement import Agreement, Applied
 from k8sedu.etcd.api import KeyValue
@@ -225,7 +225,7 @@ def simulate(
         tick_us=tick_us,
         disk_ms=disk_ms,
         release=get_defaults().etcd if release is None else release,
-        is_corrected=get_defaults().is_corrected,
+        defaults=get_defaults().version,
         min_ttl_s=min_ttl_s,
         snapshot_count=snapshot_count,
         catch_up_entries=catch_up_entries,
@@ -297,7 +297,7 @@ def _build_cluster(
         snapshot_count=parameters.snapshot_count,
         is_strict=parameters.strict_reconfig_check,
         legacy_requests=parameters.legacy_requests,
-        is_corrected=parameters.is_corrected,
+        defaults=read_defaults(parameters.defaults),
         wire=Wire(parameters.network),
         seed=seed,
         recorder=recorder,
@@ -330,7 +330,7 @@ def _build_member(name: str, number: int, parameters: Parameters, seed: int) -> 
             "min_ttl_s",
             "lease_checkpoints",
             "quota_bytes",
-            "is_corrected",
+            "defaults",
         )
     }
     election_ms = parameters.config.election_ticks_min * parameters.tick_us // 1000

@@ -19,6 +19,7 @@ from collections.abc import Callable
 from random import Random
 from typing import TYPE_CHECKING, Any
 
+from k8sedu.corrections import Correction
 from k8sedu.etcd.errors import NoLeaderError
 from k8sedu.etcd.parameters import Clients
 from k8sedu.etcd.sim.client_behavior import BEHAVIORS, Behavior
@@ -90,7 +91,8 @@ class Client:
         """Restart without any state."""
         self.status = "up"
         # Members identify connections by their numbers, so a new process must not reuse one.
-        self._reset_state(connection=self.stream.connection if self.world.is_corrected else 0)
+        keeps_count = self.world.defaults.has(Correction.REOPENED_WATCHES)
+        self._reset_state(connection=self.stream.connection if keeps_count else 0)
         self.touch()
         self.start()
 

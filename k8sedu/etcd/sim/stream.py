@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any, Protocol
 
+from k8sedu.corrections import Correction
 from k8sedu.etcd import commands
 from k8sedu.etcd.agreement import watch_exactly_once
 from k8sedu.etcd.api import WatchCreateRequest
@@ -94,7 +95,7 @@ class WatchStream:
     def watch(self, line: str, source: RunningLine = NO_LINE) -> None:
         """Start a watch."""
         number = len(self.watches) + 1
-        if self.client.world.is_corrected:
+        if self.client.world.defaults.has(Correction.REOPENED_WATCHES):
             # A canceled watch leaves a gap, so the count could be the number of an open watch.
             number = max(self.watches, default=0) + 1
         self.watches[number] = Watch(commands.parse(line), source)
@@ -110,7 +111,7 @@ class WatchStream:
         """End all watches."""
         self.client.post(str(self.connection), "bye", to=self.member or self.client.target)
         self.watches.clear()
-        if self.client.world.is_corrected:
+        if self.client.world.defaults.has(Correction.REOPENED_WATCHES):
             self.member = ""
 
     def move(self, why: str, *, to: str = "") -> None:

@@ -26,6 +26,7 @@ from collections import deque
 from collections.abc import Iterable
 from typing import Any, NoReturn
 
+from k8sedu.defaults import CURRENT, Defaults
 from k8sedu.etcd import commands, txn_trace
 from k8sedu.etcd.agreement import Agreement, Applied
 from k8sedu.etcd.api import (
@@ -87,7 +88,7 @@ class Cluster(World):
         snapshot_count: int,
         is_strict: bool,
         legacy_requests: bool = False,
-        is_corrected: bool = True,
+        defaults: Defaults = CURRENT,
         **raft: Any,
     ) -> None:
         super().__init__({**members}, **raft)
@@ -95,8 +96,7 @@ class Cluster(World):
         """Whether membership changes that endanger the majority are refused."""
         self.legacy_requests = legacy_requests
         """Whether requests are handled as in k8sedu 0.6.0, to repeat a stored run."""
-        self.is_corrected = is_corrected
-        """False to repeat a run from before k8sedu 0.8.0."""
+        self.defaults = defaults
         self.races = stream(self.seed, "races")
         """The random numbers that decide which waiting message a member handles first."""
         self._unapplied: dict[str, RequestSender] = {}

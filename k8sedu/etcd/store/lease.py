@@ -21,7 +21,8 @@ from heapq import heappop, heappush
 from math import ceil, trunc
 from typing import NamedTuple, Protocol
 
-from k8sedu.defaults import get_defaults
+from k8sedu.corrections import Correction
+from k8sedu.defaults import read_defaults
 from k8sedu.etcd.errors import LeaseExistsError, LeaseNotFoundError, LeaseTTLTooLargeError
 
 TTL_S_MAX = 9_000_000_000
@@ -112,13 +113,13 @@ class Lessor:
         is_primary: bool = True,
         checkpoints: bool = False,
         retry_ms: int = RETRY_MS,
-        is_corrected: bool | None = None,
+        defaults: str | None = None,
     ) -> None:
         self.min_ttl_s = min_ttl_s
         self.is_primary = is_primary
         self.checkpoints = checkpoints
         self.retry_ms = retry_ms
-        self.is_corrected = get_defaults().is_corrected if is_corrected is None else is_corrected
+        self.defaults = read_defaults(defaults)
         self._countdowns: dict[int, _Countdown] = {}
         self._lease_of: dict[bytes, int] = {}
         self._expiry_timers: list[_Timer] = []
@@ -277,8 +278,10 @@ class Lessor:
         if countdown.expiry_ms is None:
             return countdown.remaining_ttl_s
         remaining_ms = countdown.expiry_ms - now_ms
+        if not self.defaults.has(Correction.EXPIRED_LEASES):
+            return remaining_ms // 1000
         # Go rounds toward zero, so a lease that has just run out has 0 s, and not -1 for "gone".
-        return trunc(remaining_ms / 1000) if self.is_corrected else remaining_ms // 1000
+        return trunc(remaining_ms / 1000)
 
     # -- changes of leadership ---------------------------------------------------------------------
 
@@ -390,7 +393,7 @@ class Lessor:
             is_primary=self.is_primary,
             checkpoints=self.checkpoints,
             retry_ms=self.retry_ms,
-            is_corrected=self.is_corrected,
+            defaults=self.defaults.version,
         )
         self._countdowns = {
             lease_id: _Countdown(max(ttl_s, self.min_ttl_s), remaining_s)

@@ -39,7 +39,7 @@ from typing import Any
 from k8sedu.homework.assignment.assignment import REFERENCE, AssignmentError, seed_line
 from k8sedu.homework.assignment.markers import is_near
 from k8sedu.homework.assignment.notebook import PICTURE_IMPORT, SCHEMA_VERSION, SOLUTION
-from k8sedu.homework.assignment.pinned_defaults import PIN, PIN_ID, needs_pin
+from k8sedu.homework.assignment.pinned_defaults import PIN_ID, needs_pin, write_pin
 from k8sedu.homework.assignment.statements import name_of
 
 BLOCK = re.compile(r"^```(\w+) +(\S[^\n]*)\n(.*?)^```[^\S\n]*$", re.MULTILINE | re.DOTALL)
@@ -103,13 +103,13 @@ def notebook(text: str) -> dict[str, Any]:
     return add_seal({"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5})
 
 
-def add_pin(data: dict[str, Any]) -> dict[str, Any]:
-    """Return a new notebook with a cell that pins today's defaults, if it needs one."""
+def add_pin(data: dict[str, Any], version: str) -> dict[str, Any]:
+    """Return a new notebook with a cell that pins the defaults of a version, if it needs one."""
     cells = list(data["cells"])
     code_cells = [cell for cell in cells if cell["cell_type"] == "code"]
     if not needs_pin("\n".join("".join(cell["source"]) for cell in code_cells)):
         return data
-    pin = _parse_named_block("python", f"{PIN_ID} locked", PIN, line=0)
+    pin = _parse_named_block("python", f"{PIN_ID} locked", write_pin(version), line=0)
     cells.insert(cells.index(code_cells[0]), pin)
     return add_seal(deepcopy({**data, "cells": cells}))
 

@@ -17,10 +17,7 @@ from k8sedu.defaults import CURRENT, ORIGINAL, find_defaults
 from k8sedu.homework.assignment.notebook import Cell, Notebook
 
 PIN_ID = "k8sedu-defaults"
-PIN = f"""import k8sedu
-
-k8sedu.set_defaults("{CURRENT.since}")"""
-"""The cell that `homework new` adds."""
+"""The id of the cell that `homework new` adds."""
 
 _PIN_CALL = re.compile(
     r"""^(?:[^#\s][^#\n]*;\s*)?(?:\w+\.)*set_defaults\(\s*(?:version\s*=\s*)?["'](0\.\d[\w.]*)["']""",
@@ -41,6 +38,16 @@ def find_pin(code: str) -> str:
     return match[1] if match else ""
 
 
+def write_pin(version: str) -> str:
+    """Return the code of the cell that `homework new` adds."""
+    return f'import k8sedu\n\nk8sedu.set_defaults("{version}")'
+
+
+def find_added_pin(notebook: Notebook) -> str:
+    """Return the version in the cell that `homework new` has added, or an empty string."""
+    return find_pin(join_code(cell for cell in notebook.cells if cell.grade_id == PIN_ID))
+
+
 def needs_pin(code: str) -> bool:
     """Return whether this code may use a model whose defaults have changed, and chooses none."""
     uses_model = _IMPORTS_PACKAGE.search(code) and _AFFECTED_MODEL.search(code)
@@ -48,14 +55,14 @@ def needs_pin(code: str) -> bool:
 
 
 def read_version(notebook: Notebook | None) -> str:
-    """Return the first version of k8sedu that had the defaults of this assignment."""
-    return _read_version(notebook.cells) if notebook else ORIGINAL.since
+    """Return the version of k8sedu whose defaults this assignment has."""
+    return _read_version(notebook.cells) if notebook else ORIGINAL.version
 
 
 @lru_cache(maxsize=8)  # the whole class shares one assignment
 def _read_version(cells: tuple[Cell, ...]) -> str:
     version = find_pin(join_code(cell for cell in cells if not cell.solution))
-    return find_defaults(version or ORIGINAL.since).since
+    return find_defaults(version or ORIGINAL.version).version
 
 
 def describe_missing_pin(notebook: Notebook) -> str:
@@ -65,7 +72,7 @@ def describe_missing_pin(notebook: Notebook) -> str:
     return (
         f"this assignment chooses no defaults, so it runs on etcd {ORIGINAL.etcd} and kube-proxy"
         f" {ORIGINAL.kube_proxy}; before you give it to a new class, you can add"
-        f' k8sedu.set_defaults("{CURRENT.since}") to its first code cell'
+        f' k8sedu.set_defaults("{CURRENT.version}") to its first code cell'
     )
 
 

@@ -61,7 +61,7 @@ class Checks(NamedTuple):
     is_strict: bool
     most: float | None = None
     """The points that the test itself has given in its last line: nbgrader's partial credit."""
-    defaults: str = ORIGINAL.since
+    defaults: str = ORIGINAL.version
     """The version of k8sedu with whose default releases the judges run."""
 
 

@@ -16,6 +16,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, NamedTuple, Self
 
+from k8sedu.defaults import rename_older_setting
 from k8sedu.errors import K8sEduError
 from k8sedu.host.progress import doing
 from k8sedu.kube.api.examples import WEB
@@ -574,6 +575,7 @@ def lab(
     Raises:
         ClusterError: a setting is not valid.
     """
+    settings = rename_older_setting(settings)
     unknown = next((name for name in settings if name not in Settings._fields), None)
     if unknown is not None:
         hint = expected(unknown, Settings._fields, also=keywords(lab))

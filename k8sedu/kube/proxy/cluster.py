@@ -21,6 +21,7 @@ from itertools import cycle
 from random import Random
 from typing import NamedTuple
 
+from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.kube.api import selectors
@@ -111,9 +112,8 @@ class ProxyCluster:
     def __init__(
         self, objects: Iterable[ApiObject], *, seed: int = 0, release: str | None = None
     ) -> None:
-        defaults = get_defaults()
-        self.is_corrected = defaults.is_corrected
-        self.release = defaults.kube_proxy if release is None else release
+        self.defaults = get_defaults()
+        self.release = self.defaults.kube_proxy if release is None else release
         items = [_fill_in_namespace(item) for item in objects]
         manifest_pods = [item for item in items if isinstance(item, Pod)]
         nodes = [item for item in items if isinstance(item, Node)]
@@ -144,7 +144,7 @@ class ProxyCluster:
             (service.namespace, service.name): service
             for service in _assign_service_addresses(services, self.service_cidr, seed)
         }
-        if self.is_corrected:
+        if self.defaults.has(Correction.TOPOLOGY_HINTS):
             nodes = [fill_in_size(node) for node in nodes]
         self.nodes = {node.name: node for node in nodes}
         self.slices = (

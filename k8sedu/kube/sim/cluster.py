@@ -20,6 +20,7 @@ from typing import Any, ClassVar, cast
 import simpy
 from simpy.core import StopSimulation
 
+from k8sedu.defaults import read_defaults
 from k8sedu.etcd.disk.snapshot import SnapshotPolicy
 from k8sedu.etcd.store.mvcc import Store
 from k8sedu.host.gc_pauses import pause_gc
@@ -183,6 +184,7 @@ class Cluster:
         self.without = without
         """The rules of `kube.sim.rules` that are switched off."""
         self.settings = settings.fill_in_defaults()
+        self.defaults = read_defaults(self.settings.defaults)
         self.seed = seed
         self._saved_objects = objects or {}
         self._listeners: dict[type[ApiObject], list[Listener]] = {}
@@ -556,7 +558,7 @@ class ApiServers:
             addresses=self._addresses,
             kinds=self.cluster.catalog,
         )
-        server.is_corrected = bool(self.cluster.settings.is_corrected)
+        server.defaults = self.cluster.defaults
         server.policy = self.cluster.policies
         if self.cluster.capacity is not None:
             server.capacity = CapacityCheck(self.cluster.capacity, server.storage)

@@ -14,7 +14,7 @@ from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Protocol, cast
 
-from k8sedu.defaults import CURRENT, ORIGINAL, use_defaults
+from k8sedu.defaults import use_defaults
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.server import ApiServer
@@ -94,8 +94,7 @@ class ControllerManager:
         self.cluster.forget([] if listener is None else [listener])
         server = cast(ApiServer, connection)
         # A controller may start late in a run, or in a fork, when other defaults apply.
-        defaults = CURRENT if self.cluster.settings.is_corrected else ORIGINAL
-        with use_defaults(defaults.since):
+        with use_defaults(self.cluster.defaults.version):
             controller = make(server, EventRecorder(server, name))
         control = getattr(controller, "control", None)
         if "expectations" in self.cluster.without and isinstance(control, PodControl):

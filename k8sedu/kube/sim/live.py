@@ -40,7 +40,7 @@ from k8sedu.kube.sim.kubectl_user import NAME, KubectlUser
 from k8sedu.kube.sim.lines import LINES, SYSTEM
 from k8sedu.kube.sim.observer import Observer
 from k8sedu.kube.sim.recording import BrokenPromiseError
-from k8sedu.kube.sim.release_settings import omit_original
+from k8sedu.kube.sim.release_settings import write_stored_releases
 from k8sedu.kube.sim.scheduler import Scheduler
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.limits import CLUSTER_REPLICAS, SERVED_REPLICAS
@@ -369,7 +369,7 @@ class LiveCluster:
         if not self.settings.detailed_nodes:
             del settings["detailed_nodes"]  # the digest of a stored run covers its parameters
         return {
-            **omit_original(settings),
+            **write_stored_releases(settings),
             "files": dict(self.files),
             "lines": tuple(line.format(SYSTEM) for line in lines),
             "without": self.without,

@@ -1,4 +1,4 @@
-"""The settings `release` and `is_corrected`, which runs of a cluster and of a Service share.
+"""The settings `release` and `defaults`, which runs of a cluster and of a Service share.
 
 A call without them gets the current defaults. A stored run without them has the original ones,
 because k8sedu did not store them before 0.8.0.
@@ -9,41 +9,46 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from k8sedu.defaults import CURRENT, KUBERNETES, ORIGINAL, Defaults, get_defaults
+from k8sedu.defaults import (
+    KUBERNETES,
+    OLDER_SETTING,
+    ORIGINAL,
+    read_defaults,
+    read_stored_defaults,
+    rename_older_setting,
+    write_stored_defaults,
+)
 from k8sedu.kube.scheduler.releases import ReleaseError, minor
 from k8sedu.sim.settings import SimulationError, expect
 
 
-def to_settings(defaults: Defaults) -> dict[str, Any]:
-    """Return the two settings as these defaults have them."""
-    return {"release": defaults.kube_proxy, "is_corrected": defaults.is_corrected}
+def resolve_releases(*, release: str | None, defaults: str | bool | None) -> dict[str, Any]:
+    """Return the two settings without a None, so that they no longer depend on `k8sedu.defaults`.
 
-
-def find_unset_defaults(settings: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the default for each of the two settings that is missing or None.
-
-    >>> find_unset_defaults({"is_corrected": False})
-    {'release': '1.30'}
+    >>> resolve_releases(release=None, defaults="0.7.0")
+    {'release': '1.30', 'defaults': '0.7.0'}
     """
-    is_corrected = settings.get("is_corrected")
-    if is_corrected is None:
-        is_corrected = get_defaults().is_corrected
-    defaults = to_settings(CURRENT if is_corrected else ORIGINAL)
-    return {name: value for name, value in defaults.items() if settings.get(name) is None}
+    chosen = read_defaults(defaults)
+    return {"release": release or chosen.kube_proxy, "defaults": chosen.version}
 
 
-def omit_original(settings: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the settings to store. A run with the original defaults keeps its digest."""
-    original = to_settings(ORIGINAL)
-    is_original = original.items() <= settings.items()
-    omitted = original if is_original else {}
-    return {name: value for name, value in settings.items() if name not in omitted}
+def write_stored_releases(settings: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the settings in the form that gives a run the digest that it had in its release."""
+    stored = dict(settings)
+    defaults = read_defaults(stored.pop("defaults"))
+    if defaults > ORIGINAL:
+        return stored | write_stored_defaults(defaults)
+    if stored["release"] != ORIGINAL.kube_proxy:
+        return stored | {OLDER_SETTING: False}
+    del stored["release"]
+    return stored
 
 
-def restore_original(parameters: Mapping[str, Any]) -> dict[str, Any]:
+def read_stored_releases(parameters: Mapping[str, Any]) -> dict[str, Any]:
     """Return the parameters of a stored run, including the two settings."""
-    original = to_settings(ORIGINAL)
-    return {**parameters, **{name: parameters.get(name, value) for name, value in original.items()}}
+    version = read_stored_defaults(parameters).version
+    releases = resolve_releases(release=parameters.get("release"), defaults=version)
+    return rename_older_setting(parameters) | releases
 
 
 def read_release(name: str, value: Any) -> str:

@@ -9,6 +9,7 @@ from operator import attrgetter
 from pathlib import Path
 from typing import Any, cast
 
+from k8sedu.defaults import rename_older_setting
 from k8sedu.host.progress import doing
 from k8sedu.kube.api.reader import DEFAULT_NODE_COUNT, warn
 from k8sedu.kube.api.sources import Objects
@@ -231,7 +232,7 @@ def run_scenario(
         raise ClusterError(
             f"scenario {plan.name!r} is for the system {plan.system!r}, expected {SYSTEM}"
         )
-    settings = settings_of(plan)
+    settings = rename_older_setting(settings_of(plan))
     manifest_settings = [
         settings.pop(name) for name in ("objects", "manifests") if name in settings
     ]

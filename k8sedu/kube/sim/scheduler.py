@@ -11,6 +11,7 @@ from collections import Counter
 from itertools import repeat
 from typing import Any, cast
 
+from k8sedu.corrections import Correction
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects import (
     CSINode,
@@ -96,7 +97,7 @@ class Scheduler(SchedulerClient):
         """List all objects and start scheduling."""
         self.works = True
         server: Any = self.connection
-        owners = OTHER_OWNERS if self.cluster.settings.is_corrected else ()
+        owners = OTHER_OWNERS if self.cluster.defaults.has(Correction.DEFAULT_SPREADING) else ()
         kinds = dict.fromkeys((*self.watched, *owners))
         self.informers = {kind: Informer(cast(ApiServer, server), kind) for kind in kinds}
         for informer in self.informers.values():

@@ -11,10 +11,10 @@ from typing import Any, NamedTuple
 from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.sim.errors import ClusterError
-from k8sedu.kube.sim.release_settings import find_unset_defaults, read_release, restore_original
+from k8sedu.kube.sim.release_settings import read_release, read_stored_releases, resolve_releases
 from k8sedu.limits import DURATION, HOUR_MS, NODES
 from k8sedu.loading.settings_classes import settings_class
-from k8sedu.sim.settings import Reader, choice, positive, switch, whole_number_rule
+from k8sedu.sim.settings import Reader, choice, positive, read_version, switch, whole_number_rule
 
 MAX_NODES = NODES.most
 MAX_API_SERVERS = 5
@@ -33,7 +33,7 @@ READER = Reader(
     duration_ms=whole_number_rule(1, DURATION.most),
     duration_s=positive,
     release=read_release,
-    is_corrected=switch,
+    defaults=read_version,
     requests_per_s=whole_number_rule(0, 1_000),
     metrics_ms=whole_number_rule(1_000, HOUR_MS),
     replica_quota=whole_number_rule(1),
@@ -72,7 +72,7 @@ class Settings(NamedTuple):
             password. Use it for your own manifests.
         release: The Kubernetes release of the kube-proxies, such as "1.33". The default is the
             newest one, which all other components always follow.
-        is_corrected: False repeats the model of k8sedu 0.7.0, without the later corrections.
+        defaults: A version of k8sedu, such as "0.8.0", to repeat the model of that version.
     """
 
     nodes: int = 3
@@ -93,17 +93,17 @@ class Settings(NamedTuple):
     system_objects: bool = False
     detailed_nodes: bool = False
     release: str | None = None
-    is_corrected: bool | None = None
+    defaults: str | None = None
 
     @classmethod
     def thaw(cls, parameters: Mapping[str, Any]) -> Settings:
         """Return the settings among the parameters of a run."""
-        stored = restore_original(parameters)
+        stored = read_stored_releases(parameters)
         return cls(**{name: stored[name] for name in cls._fields if name in stored})
 
     def fill_in_defaults(self) -> Settings:
         """Return settings that no longer depend on `k8sedu.defaults`."""
-        return self._replace(**find_unset_defaults(self._asdict()))
+        return self._replace(**resolve_releases(release=self.release, defaults=self.defaults))
 
     @property
     def has_detailed_nodes(self) -> bool:

@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import cast
 
-from k8sedu.defaults import get_defaults
+from k8sedu.corrections import Correction
+from k8sedu.defaults import read_defaults
 from k8sedu.kube.api import names
 from k8sedu.kube.api.errors import Problem, duplicate, forbidden, invalid, required, unsupported
 from k8sedu.kube.api.objects import ApiObject, Service, ServiceSpec
@@ -56,15 +57,12 @@ def service_problems(found: ApiObject) -> Problems:
     yield from _validate_fields_for_type(spec)
 
 
-def validate_distribution(item: ApiObject, *, is_corrected: bool | None = None) -> Problems:
-    """Yield an error for a Service with an unknown `trafficDistribution`.
-
-    k8sedu 0.7.0 accepted any value. By default, `is_corrected` follows `k8sedu.defaults`.
-    """
+def validate_distribution(item: ApiObject, *, defaults: str | None = None) -> Problems:
+    """Yield an error for a Service with an unknown `trafficDistribution`."""
     distribution = item.spec.traffic_distribution if isinstance(item, Service) else None
     if distribution is None or distribution in DISTRIBUTIONS:
         return
-    if get_defaults().is_corrected if is_corrected is None else is_corrected:
+    if read_defaults(defaults).has(Correction.DISTRIBUTION_CHECK):
         yield unsupported("spec.trafficDistribution", distribution, DISTRIBUTIONS)
 
 

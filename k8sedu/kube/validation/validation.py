@@ -123,8 +123,8 @@ ONLY_AT_CREATION = (
 """The fields whose errors do not prevent an update."""
 
 
-def problems_of(found: ApiObject, *, is_corrected: bool | None = None) -> list[Problem]:
-    """Return all errors in a new object. By default, `is_corrected` follows `k8sedu.defaults`.
+def problems_of(found: ApiObject, *, defaults: str | None = None) -> list[Problem]:
+    """Return all errors in a new object, by the rules of the k8sedu version in `defaults`.
 
     >>> [
     ...     problem.sentence
@@ -138,22 +138,22 @@ def problems_of(found: ApiObject, *, is_corrected: bool | None = None) -> list[P
     has_schema = found.SCHEMA and not found.HAS_OTHER_SCHEMAS
     schema_errors = custom_resources.problems(found.document(), found.SCHEMA) if has_schema else ()
     problems = [*_validate_metadata(found), *schema_errors, *(check(found) if check else ())]
-    problems += validate_distribution(found, is_corrected=is_corrected)
+    problems += validate_distribution(found, defaults=defaults)
     return sort_problems(problems, found.BUILT_IN) if found.BUILT_IN in FIELDS else problems
 
 
 def problems_of_update(
-    found: ApiObject, old: ApiObject, *, is_corrected: bool | None = None
+    found: ApiObject, old: ApiObject, *, defaults: str | None = None
 ) -> list[Problem]:
     """Return all errors in an update of an object."""
     check = UPDATES.get(type(found)) or UPDATES_BY_NAME.get(found.BUILT_IN)
     problems = [
         problem
-        for problem in problems_of(found, is_corrected=is_corrected)
+        for problem in problems_of(found, defaults=defaults)
         if not problem.field.startswith(ONLY_AT_CREATION)
     ]
     # An earlier release may have stored an object that breaks a newer rule. It must stay editable.
-    inherited = problems_of(old, is_corrected=is_corrected) if problems else []
+    inherited = problems_of(old, defaults=defaults) if problems else []
     problems = [problem for problem in problems if problem not in inherited]
     return [
         *problems,

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import settings_class
@@ -85,10 +86,11 @@ class Config(NamedTuple):
         """
         defaults = get_defaults()
         series = release or defaults.etcd
-        if defaults.is_corrected:
+        has_etcd_rules = defaults.has(Correction.ETCD_RAFT_RULES)
+        if has_etcd_rules:
             series = ".".join(str(series).split(".")[:2])
         return ETCD_CONFIG._replace(
-            pre_vote=series not in ("3.2", "3.3", "3.4"), etcd_rules=defaults.is_corrected
+            pre_vote=series not in ("3.2", "3.3", "3.4"), etcd_rules=has_etcd_rules
         )
 
     def checked(self) -> Config:

@@ -30,7 +30,7 @@ from typing import Any, Concatenate, ParamSpec, Self, TypeAlias, TypeVar, Unpack
 
 import traitlets
 
-from k8sedu.defaults import ORIGINAL, are_defaults_chosen, use_defaults
+from k8sedu.defaults import list_fallbacks, use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
 from k8sedu.language import Words, language
@@ -421,18 +421,19 @@ class Explorer(Player):
         return self._is_repeatable() and not session.had_other_run(self.run_digest)
 
     def _resume_as_released(self, session: Session, actions: list[list[Any]]) -> bool:
-        """Switch to the defaults of 0.7.0 if they give the stored run. Return whether they do."""
-        if self.reopen is None or are_defaults_chosen():
+        """Switch to earlier defaults if they give the stored run. Return whether any do."""
+        if self.reopen is None:
             return False
-        with use_defaults(ORIGINAL.since), suppress(K8sEduError):
-            released = self.reopen()
-            for event in self.events[len(released.events) : self._beginning.events]:
-                released.act(event)
-            released.resume(actions)
-            if released._has_stored_run(session):
-                self._become(released)
-                return True
-            released.close()
+        for defaults in list_fallbacks():
+            with use_defaults(defaults.version), suppress(K8sEduError):
+                released = self.reopen()
+                for event in self.events[len(released.events) : self._beginning.events]:
+                    released.act(event)
+                released.resume(actions)
+                if released._has_stored_run(session):
+                    self._become(released)
+                    return True
+                released.close()
         return False
 
     def _become(self, other: Explorer) -> None:

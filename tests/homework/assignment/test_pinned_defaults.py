@@ -9,7 +9,7 @@ import pytest
 from click.testing import CliRunner
 
 from k8sedu.cli import main
-from k8sedu.defaults import CURRENT, get_defaults
+from k8sedu.defaults import CURRENT, FIRST_CORRECTED, get_defaults
 from k8sedu.homework.answers.submission import prepare
 from k8sedu.homework.assignment import drafts
 from k8sedu.homework.assignment import notebook as nb
@@ -107,6 +107,30 @@ def test_a_correction_keeps_the_defaults(release):
     assert load(Path("own.ipynb")).defaults == before.defaults
 
 
+@pytest.mark.parametrize("is_kept", [True, False])
+def test_a_class_of_0_8_0_keeps_its_pin(is_kept, monkeypatch):
+    """After an upgrade, the instructor creates the notebook again, with or without the old one."""
+    text = TEXT.replace("RELEASE", "0.8.0").replace(
+        'parameters["release"]', 'parameters.get("defaults", "0.8.0")'
+    )
+    Path("own.md").write_text(text, encoding="utf-8")
+    with monkeypatch.context() as patch:
+        patch.setattr("k8sedu.cli.homework.new.CURRENT", FIRST_CORRECTED)
+        call("new own.md")
+    call("release own.ipynb --student ada -o out")
+    path = Path("out/ada/own.ipynb")
+    data = json.loads(path.read_bytes())
+    (answer,) = (cell for cell in data["cells"] if cell["id"] == "q1")
+    answer["source"] = "def answer():\n    return read_release()"
+    path.write_text(json.dumps(data), encoding="utf-8")
+    if not is_kept:
+        Path("own.ipynb").unlink()
+    call("new own.md")
+    assert load(Path("own.ipynb")).defaults == ("0.8.0" if is_kept else CURRENT.version)
+    call("grade out -o grades.csv" + ("" if has_sandbox() else " --unsandboxed"))
+    assert "4 of 4" in call("explain grades.csv ada")
+
+
 @pytest.mark.parametrize(
     ("code", "release"),
     [
@@ -145,7 +169,7 @@ def test_only_the_new_edition_of_core_has_the_new_defaults():
     paths = [*sources.releases("core"), sources.find("etcd"), sources.find("services")]
     for path in paths:
         is_new = path.stem == "core" and "earlier" not in path.parts
-        assert (load(path).defaults == CURRENT.since) == is_new, path
+        assert load(path).defaults == ("0.8.0" if is_new else "0.7.0"), path
 
 
 def test_a_notebook_with_other_defaults_gets_a_note():

@@ -26,7 +26,7 @@ def open_older():
 @explore.opens("example.lab")
 def open_lab():
     """Open the lab as a subject's function does."""
-    if not defaults.get_defaults().is_corrected:
+    if defaults.get_defaults() == defaults.ORIGINAL:
         return open_older()
     lab = Successor(raft.simulate(size=3, duration="100ms"))
     lab.open_older = open_older
@@ -55,7 +55,7 @@ def test_an_older_attribute_never_costs_a_script():
     assert lab.trace.where("crash")
 
 
-@pytest.mark.parametrize("chosen", [None, defaults.CURRENT])
+@pytest.mark.parametrize("chosen", [None, defaults.FIRST_CORRECTED])
 def test_a_stored_session_gets_its_run_back_unless_the_notebook_chooses(
     chosen, tmp_path, monkeypatch, capsys
 ):
@@ -66,7 +66,9 @@ def test_a_stored_session_gets_its_run_back_unless_the_notebook_chooses(
         released = open_lab()
         released._ipython_display_()
         Reader(released).send(control="A/cpu", value=3)
-    monkeypatch.setattr(defaults, "_chosen", chosen)
+    monkeypatch.setattr(defaults, "_chosen", None)
+    if chosen:
+        defaults.require_defaults(chosen)
     lab = open_lab()
     lab._ipython_display_()
     assert ("not the run" in capsys.readouterr().err) == bool(chosen)

@@ -17,7 +17,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import islice
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import get_defaults
+from k8sedu.corrections import Correction
+from k8sedu.defaults import Defaults, get_defaults
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta, OwnerReference
@@ -89,7 +90,7 @@ class EndpointSliceController:
     def __init__(self, server: ApiServer, *, most: int = MAX_ENDPOINTS_PER_SLICE) -> None:
         self.server = server
         self.most = most
-        self.is_corrected = get_defaults().is_corrected
+        self.defaults = get_defaults()
         self.selected = SelectedPods(server)
         self.times = TriggerTimeTracker()
         self.nodes = Informer(server, Node)
@@ -174,7 +175,7 @@ class EndpointSliceController:
             endpoint_slice for endpoint_slice in existing if endpoint_slice not in owned
         )
         nodes = {node.name: node for node in self.nodes.cache}
-        drafts = draft_slices(service, pods, family, nodes, is_corrected=self.is_corrected)
+        drafts = draft_slices(service, pods, family, nodes, defaults=self.defaults)
         by_ports: dict[PortsKey, list[EndpointSlice]] = {}
         for endpoint_slice in owned:
             by_ports.setdefault(ports_key(endpoint_slice.ports), []).append(endpoint_slice)
@@ -211,10 +212,10 @@ def draft_slices(
     family: str,
     nodes: Mapping[str, Node],
     *,
-    is_corrected: bool | None = None,
+    defaults: Defaults | None = None,
 ) -> dict[PortsKey, Draft]:
     """Return the desired endpoints of a Service in one address family, grouped by ports. `pods` are
-    those that the Service selects. By default, `is_corrected` follows `k8sedu.defaults`.
+    those that the Service selects.
     """
     groups: dict[PortsKey, tuple[tuple[EndpointPort, ...], list[Endpoint]]] = {}
     for pod in pods:
@@ -223,9 +224,7 @@ def draft_slices(
             endpoint = endpoint_of(pod, service, family, nodes.get(pod.spec.node_name))
             _, group = groups.setdefault(ports_key(ports), (ports, []))
             group.append(endpoint)
-    if is_corrected is None:
-        is_corrected = get_defaults().is_corrected
-    if not is_corrected:
+    if not (defaults or get_defaults()).has(Correction.TOPOLOGY_HINTS):
         return {
             key: Draft(family, ports, tuple(add_uncorrected_hints(service, group, nodes.values())))
             for key, (ports, group) in groups.items()

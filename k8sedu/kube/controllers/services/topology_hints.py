@@ -71,7 +71,7 @@ def add_hints(service: Service, endpoints: list[Endpoint], nodes: Iterable[Node]
 def add_uncorrected_hints(
     service: Service, endpoints: list[Endpoint], nodes: Iterable[Node]
 ) -> list[Endpoint]:
-    """Return endpoints with the hints of a run that is not `is_corrected`."""
+    """Return endpoints with the hints of a run without `Correction.TOPOLOGY_HINTS`."""
     if asks_for_hints(service):
         return add_zone_hints(endpoints, zone_shares(nodes))
     preference = read_preference(service)

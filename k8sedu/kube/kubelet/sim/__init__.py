@@ -31,6 +31,7 @@ from operator import attrgetter
 from pathlib import Path
 from typing import cast
 
+from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.api.used_fields import warn_about_ignored
@@ -151,7 +152,7 @@ def simulate(
         is_brief=not all_probes,
     )
     _create_initial_pods(run, sorted_faults)
-    if get_defaults().is_corrected:
+    if get_defaults().has(Correction.IGNORED_FIELDS):
         oversized = find_oversized(pods.values(), run.state.pictures, memory=memory, disk=disk)
         warn_about_ignored([*FIELDS.find_ignored(pods.values()), *oversized])
     run.recording.note("start", "")

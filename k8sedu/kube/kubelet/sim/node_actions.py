@@ -7,6 +7,7 @@ from __future__ import annotations
 from functools import partial
 from shlex import split
 
+from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.sim.api_link import ApiLink, usual_behavior
@@ -41,7 +42,7 @@ class NodeActions:
         self.state = state
         self.api = api
         self.load = load
-        self._is_corrected = get_defaults().is_corrected
+        self._defaults = get_defaults()
         self._created = set[str]()
         self._undelivered: list[RunningLine] = []
         """The lines about which the kubelet learns when the node is reconnected."""
@@ -55,7 +56,8 @@ class NodeActions:
         if name in state.pictures:
             return refuse("exists")
         pod_ip = f"10.244.1.{list(state.pods).index(name) + 2}"
-        if name in self._created and self._is_corrected:  # only the name is the same
+        # A Pod that is created again has only its name in common with the earlier one.
+        if name in self._created and self._defaults.has(Correction.RECREATED_POD):
             pod_ip = self.api.take_address()
             state.workers.release_gone(pod.metadata.uid)
         self._created.add(name)
@@ -137,7 +139,8 @@ class NodeActions:
         worker, container = state.container(target)
         if not state.is_running(worker, container):
             return refuse("not_running")
-        fetch = partial(fetch_on_node, state) if self._is_corrected else None
+        reaches_pod = self._defaults.has(Correction.EXEC_REACHES_POD)
+        fetch = partial(fetch_on_node, state) if reaches_pod else None
         # People write `--` before the command, as `kubectl exec` requires.
         words = split(command.removeprefix("-- "))
         output = state.workers.execute(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import cast
 
+from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.kube.proxy.faults import SYSTEM
 from k8sedu.kube.proxy.lab.older import laboratory as older
@@ -54,7 +55,7 @@ def lab(
         PlanError, LabError: a line or a setting is not valid.
     """
     open_older = partial(older.lab, pods=pods, mode=mode, seed=seed, language=language)
-    if not get_defaults().is_corrected and not script:
+    if not get_defaults().has(Correction.RUNNING_LABS) and not script:
         return cast("RunLaboratory", open_older())
     faults = read_script(script)
     duration_ms = covering_ms(faults, least_ms=MARGIN_MS, margin_ms=MARGIN_MS)

@@ -30,7 +30,7 @@ from k8sedu.kube.proxy.sim.scaling import Cost, scaling
 from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings, scenario_of
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
 from k8sedu.kube.proxy.sync_limits import count_free_syncs
-from k8sedu.kube.sim.release_settings import restore_original
+from k8sedu.kube.sim.release_settings import read_stored_releases
 from k8sedu.sim.durations import covering_ms, read_duration_ms
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.scenario import Scenario
@@ -95,7 +95,7 @@ def _has_line(*kinds: str) -> Callable[[Trace, object], bool]:
 
 
 def _exceeds_burst(run: Trace, _: object) -> bool:
-    release = restore_original(run.parameters)["release"]
+    release = read_stored_releases(run.parameters)["release"]
     return len(run.where("endpoints_changed")) > count_free_syncs(release)
 
 
@@ -150,7 +150,7 @@ def simulate(
     outside_per_s: Number = 0,
     external_policy: str | None = None,
     release: str | None = None,
-    is_corrected: bool | None = None,
+    defaults: str | None = None,
     faults: OneOrMoreFaults | None = None,
     frames: bool = True,
 ) -> Trace:
@@ -194,7 +194,7 @@ def simulate(
         external_policy: Cluster or Local. If it is set here or in `objects`, outside connections
             enter at every node in turn, and otherwise at `node-1`.
         release: the Kubernetes release of kube-proxy, such as "1.33"; by default the newest.
-        is_corrected: False repeats the model of k8sedu 0.7.0, without the later corrections.
+        defaults: a version of k8sedu, such as "0.8.0", to repeat the model of that version.
         faults: more lines of the script.
         frames: whether each step keeps the state after it, which pictures need.
 

@@ -20,6 +20,8 @@ from typing import Any, cast
 import simpy
 from simpy.events import NORMAL, URGENT
 
+from k8sedu.corrections import Correction
+from k8sedu.defaults import read_defaults
 from k8sedu.kube.api.errors import AlreadyExistsError
 from k8sedu.kube.api.objects import Namespace, ObjectMeta, Pod, Service
 from k8sedu.kube.controllers.registry import CONTROLLERS
@@ -71,7 +73,7 @@ class ServiceCluster(Cluster):
         self.given = given
         """The current settings of the run, as opposed to those of the underlying cluster."""
         self.objects = objects
-        if not given.is_corrected:
+        if not read_defaults(given.defaults).has(Correction.OWN_SERVICE):
             objects = reduce_to_uncorrected(objects)
         default_policy = "Cluster" if given.outside_per_s else ""
         self.service = web_service(
@@ -96,7 +98,7 @@ class ServiceCluster(Cluster):
             list_ms=1,
             proxy_sync_ms=given.min_sync_ms,
             release=given.release,
-            is_corrected=given.is_corrected,
+            defaults=given.defaults,
         )
         nodes = tuple(map(make_room, objects.nodes[: given.nodes]))
         super().__init__(settings, recorder, seed=seed, own_nodes=nodes)

@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from k8sedu.corrections import Correction
+from k8sedu.defaults import read_defaults
 from k8sedu.kube.api.dumps import strip_server_fields
 from k8sedu.kube.api.objects import Node, ObjectMeta, Pod, Service
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -68,7 +70,7 @@ def read_manifests(
 
 
 def _check_service(service: Service, settings: RunSettings) -> None:
-    for problem in validate_distribution(service, is_corrected=settings.is_corrected):
+    for problem in validate_distribution(service, defaults=settings.defaults):
         raise ProxyRunError(f"the Service {service.name} is invalid: {problem.sentence}")
     if settings.outside_per_s and not settings.external_policy:
         raise ProxyRunError(
@@ -76,7 +78,7 @@ def _check_service(service: Service, settings: RunSettings) -> None:
             " LoadBalancer for outside_per_s"
         )
     labels = sorted(service.labels.keys() & OTHER_PROXY_LABELS)
-    if labels and settings.is_corrected:
+    if labels and read_defaults(settings.defaults).has(Correction.OWN_SERVICE):
         raise ProxyRunError(
             f"kube-proxy ignores the Service {service.name}, because it has the label {labels[0]};"
             " remove the label, or use kube.simulate"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import partial
 
+from k8sedu.corrections import Correction
 from k8sedu.kube.api.conditions import is_true
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
@@ -184,17 +185,21 @@ class PodActions:
             active_pods = [pod for pod in active_pods if pod.name not in surge]
         for pod in reversed(active_pods[count:]):
             self.delete(pod)
-            if self.cluster.given.is_corrected:
+            if self._heeds_rollouts:
                 self._surplus_uids.add(pod.metadata.uid)
         for _ in range(count - len(active_pods)):
             self.start(self.cluster.next_name())
         return no_effect("same_size") if count == len(active_pods) else None
 
+    @property
+    def _heeds_rollouts(self) -> bool:
+        return self.cluster.defaults.has(Correction.OVERLAPPING_ROLLOUTS)
+
     def _list_surge(self) -> list[str]:
         """Return the new Pods for which rollouts are waiting. Release 0.7.0 took no notice of
         them, so overlapping lines left the wrong number of Pods.
         """
-        lines = self.cluster.script.records if self.cluster.given.is_corrected else ()
+        lines = self.cluster.script.records if self._heeds_rollouts else ()
         return [
             line.outcomes[-1][1].values.pod for line in lines if line.reason == "new_pod_unready"
         ]

@@ -17,7 +17,7 @@ from k8sedu.kube.proxy.run_objects import EXAMPLE, RunObjects, objects_of
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings, RunTooLongError
-from k8sedu.kube.sim.release_settings import find_unset_defaults, restore_original
+from k8sedu.kube.sim.release_settings import read_stored_releases, resolve_releases
 from k8sedu.limits import PROXY_DURATION
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.recorder import Recorder
@@ -43,7 +43,7 @@ class Parameters(NamedTuple):
         """Return the parameters that a trace has."""
         setting_values = {
             name: value
-            for name, value in restore_original(stored).items()
+            for name, value in read_stored_releases(stored).items()
             if name not in ("plan", "objects")
         }
         settings = READER.read_group(RunSettings(**setting_values))
@@ -118,7 +118,8 @@ def run(
 def _read_scenario(scenario: Scenario) -> tuple[Parameters, int]:
     lines, settings = read_plan_and_settings(scenario)
     seed = settings.pop("seed", 0)
-    settings |= find_unset_defaults(settings)
+    settings = READER.read(settings)
+    settings |= resolve_releases(release=settings.get("release"), defaults=settings.get("defaults"))
     return Parameters.thaw({**settings, "plan": lines}).checked(), seed
 
 

@@ -12,10 +12,11 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+from k8sedu.defaults import rename_older_setting
 from k8sedu.kube.proxy.faults import SYSTEM
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
-from k8sedu.kube.sim.release_settings import restore_original
+from k8sedu.kube.sim.release_settings import read_stored_releases
 from k8sedu.sim.scenario import Scenario, read
 from k8sedu.trace import Frozen, Trace
 
@@ -32,7 +33,7 @@ def read_plan_and_settings(
     parsed = scenario if isinstance(scenario, Scenario) else read(scenario)
     settings = {
         name: tuple(value) if isinstance(value, list) else value
-        for name, value in dict(parsed.parameters).items()
+        for name, value in rename_older_setting(parsed.parameters).items()
     }
     valid_names = {*RunSettings._fields, "seed"}
     if isinstance(settings.get("objects"), dict):
@@ -60,6 +61,6 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
     at 500 kill web-2
     """
     faults = read_script(trace.parameters.plan)
-    parameters = restore_original(trace.parameters)
+    parameters = read_stored_releases(trace.parameters)
     settings = {name: value for name, value in parameters.items() if name != "plan"}
     return Scenario(SYSTEM, Frozen({**settings, "seed": trace.seed}), faults, name)

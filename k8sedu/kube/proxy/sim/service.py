@@ -58,7 +58,7 @@ def make_room(node: Node) -> Node:
 
 
 def reduce_to_uncorrected(objects: RunObjects) -> RunObjects:
-    """Return what a run that is not `is_corrected` keeps of the objects."""
+    """Return what a run without `Correction.OWN_SERVICE` keeps of the objects."""
     spec = objects.service.spec
     reduced_spec = EXAMPLE.service.spec.evolve(
         ports=spec.ports[:1],

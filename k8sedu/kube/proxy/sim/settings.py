@@ -4,15 +4,24 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from k8sedu.corrections import Correction
+from k8sedu.defaults import read_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.proxy.ipvs.schedulers import SCHEDULERS
 from k8sedu.kube.proxy.node import MODES
 from k8sedu.kube.proxy.settings import is_release_at_least
 from k8sedu.kube.proxy.sim.published import estimate_partial_sync_seconds, published_seconds
-from k8sedu.kube.sim.release_settings import find_unset_defaults, omit_original, read_release
+from k8sedu.kube.sim.release_settings import read_release, resolve_releases, write_stored_releases
 from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS, PROXY_REQUESTS, Limit, LimitError
 from k8sedu.loading.settings_classes import documents_fields
-from k8sedu.sim.settings import Reader, choice, number, span, switch, whole_number_rule
+from k8sedu.sim.settings import (
+    Reader,
+    choice,
+    number,
+    read_version,
+    span,
+    whole_number_rule,
+)
 
 MAX_RATE = 1_000
 MAX_PERIOD_MS = 60_000
@@ -43,7 +52,7 @@ READER = Reader(
         ("endpoints_delay_ms", "watch_delay_ms"), span(whole_number_rule(), is_pair=True)
     ),
     release=read_release,
-    is_corrected=switch,
+    defaults=read_version,
     mode=choice(MODES),
     scheduler=choice(SCHEDULERS),
     protocol=choice(("TCP", "UDP")),
@@ -85,7 +94,7 @@ class RunSettings(NamedTuple):
         external_policy: Cluster or Local; outside connections then enter at every node in turn.
             Without it, they all enter at `node-1`, as with Cluster.
         release: The Kubernetes release of kube-proxy, such as "1.33"; by default the newest.
-        is_corrected: False repeats the model of k8sedu 0.7.0, without the later corrections.
+        defaults: A version of k8sedu, such as "0.8.0", to repeat the model of that version.
     """
 
     mode: str = "iptables"
@@ -107,11 +116,11 @@ class RunSettings(NamedTuple):
     outside_per_s: int = 0
     external_policy: str = ""
     release: str | None = None
-    is_corrected: bool | None = None
+    defaults: str | None = None
 
     def fill_in_defaults(self) -> RunSettings:
         """Return settings that no longer depend on `k8sedu.defaults`."""
-        return self._replace(**find_unset_defaults(self._asdict()))
+        return self._replace(**resolve_releases(release=self.release, defaults=self.defaults))
 
     def is_at_least(self, release: str) -> bool:
         """Return whether the simulated release is this one or a later one."""
@@ -144,7 +153,7 @@ class RunSettings(NamedTuple):
         """Return the settings that a trace records. The outside client is among them only if there
         is one, so that runs without it keep their digests.
         """
-        settings = omit_original(self.fill_in_defaults()._asdict())
+        settings = write_stored_releases(self.fill_in_defaults()._asdict())
         for name in ("outside_per_s", "external_policy"):
             if not settings[name]:
                 del settings[name]
@@ -155,7 +164,7 @@ class RunSettings(NamedTuple):
         """The duration of a sync after a change of one Service; 0 for modes without figures."""
         seconds = published_seconds(self.mode, self.services) or 0.0
         has_partial_syncs = self.mode == "iptables" and self.is_at_least("1.27")
-        if has_partial_syncs and self.fill_in_defaults().is_corrected:
+        if has_partial_syncs and read_defaults(self.defaults).has(Correction.PARTIAL_SYNCS):
             # The figures come from different machines, but a partial sync is never the slower one.
             seconds = min(seconds, estimate_partial_sync_seconds(self.services))
         return int(1e6 * seconds)

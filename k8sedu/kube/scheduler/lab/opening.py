@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from functools import partial
 from typing import cast
 
+from k8sedu.corrections import Correction
 from k8sedu.defaults import KUBERNETES, get_defaults
 from k8sedu.errors import K8sEduError, warn_user
 from k8sedu.kube.api import manifest
@@ -53,7 +54,7 @@ def lab(
     open_older = partial(
         older.lab, objects, pod=pod, profiles=profiles, release=release, language=language
     )
-    if not get_defaults().is_corrected:
+    if not get_defaults().has(Correction.RUNNING_LABS):
         return cast("RunLab", open_older())
     cluster = _build_example() if objects is None else list(objects)
     pending = [item for item in cluster if isinstance(item, Pod) and not item.spec.node_name]

@@ -28,7 +28,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any, cast
 
-from k8sedu.defaults import CURRENT, KUBERNETES, ORIGINAL, get_defaults, use_defaults
+from k8sedu.corrections import Correction
+from k8sedu.defaults import KUBERNETES, NEWEST_FIRST, ORIGINAL, get_defaults, use_defaults
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api.reader import warn
 from k8sedu.kube.api.sources import Objects
@@ -208,7 +209,7 @@ def simulate(  # noqa: D417 (the decorator adds the others)
     inputs = choose_inputs(cell, initial, arriving, run_settings, seed=seed, nodes=nodes)
     rerun = partial(
         _simulate_as,
-        get_defaults().since,
+        get_defaults().version,
         workload=cell,
         objects=initial,
         arrivals=arriving,
@@ -238,7 +239,7 @@ def _record_run(
         planner.schedule_lines()
         cluster.run(until_ms=settings.duration_ms)
         run = end_run(cluster, settings, write_source(call) if frames else "")
-    if get_defaults().is_corrected:
+    if get_defaults().has(Correction.IGNORED_FIELDS):
         _warn_about_limits(run, cluster, call)
     return run
 
@@ -289,10 +290,11 @@ def call_of(run: Trace) -> Call:
     """Return the call of `simulate` that gives a run."""
     # A run does not store its defaults, because they matter only if admission changes a Pod,
     # or if a newer rule rejects an object.
-    with suppress(DifferentPastError, RunError):
-        return find_call(_update_steps(run), partial(_rebuild_call, CURRENT.since))
+    for defaults in NEWEST_FIRST[:-1]:
+        with suppress(DifferentPastError, RunError):
+            return find_call(_update_steps(run), partial(_rebuild_call, defaults.version))
     try:
-        return find_call(_update_steps(run), partial(_rebuild_call, ORIGINAL.since))
+        return find_call(_update_steps(run), partial(_rebuild_call, ORIGINAL.version))
     except DifferentPastError:
         if is_older(run) and _has_replacement(run):
             raise DifferentPastError(

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
+from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.sim.cluster_lines import KindsWithoutControllers, refer_to_cluster
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
@@ -95,7 +96,7 @@ class SchedulerKinds(KindsWithoutControllers):
     def _split_command(self, text: str) -> tuple[Kind, list[str]] | None:
         """Return a command with its words. Quotes, as in `disk=""`, are left to kubectl."""
         text = text.removeprefix("kubectl ")
-        if OTHER_DELETION.match(text) and get_defaults().is_corrected:
+        if OTHER_DELETION.match(text) and get_defaults().has(Correction.DELETION_OF_OWNERS):
             raise refer_to_cluster(text)
         name = self.name_in(text)
         if name and all(part.form in KUBECTL_FORMS for part in self[name].parts):

@@ -78,7 +78,7 @@ def test_a_loaded_run_keeps_its_zones(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "settings", [{"release": "1.30"}, {"mode": "userspace"}, {"is_corrected": False}]
+    "settings", [{"release": "1.30"}, {"mode": "userspace"}, {"defaults": "0.7.0"}]
 )
 def test_an_older_proxy_ignores_the_preference(settings):
     """A warning says so, and the picture has the rules that were used."""

@@ -16,6 +16,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from copy import copy
 from typing import NamedTuple
 
+from k8sedu.corrections import Correction
+from k8sedu.defaults import read_stored_defaults
 from k8sedu.errors import choices
 from k8sedu.kube.proxy.example_service import ADDRESS, OUTSIDE, addresses_on, number_node
 from k8sedu.kube.proxy.frames import PodFrame, ServiceFrame, frame_of
@@ -193,7 +195,7 @@ def _read_service_facts(parameters: Frozen, objects: RunObjects) -> ServiceFacts
     is_internal_local = parameters.internal_policy == "Local"
     is_external_local = parameters.get("external_policy") == "Local"
     facts = service_facts(objects.service)
-    if not parameters.get("is_corrected"):
+    if not read_stored_defaults(parameters).has(Correction.OWN_SERVICE):
         facts = facts._replace(preference="", more_ports=0)
     return facts._replace(
         cluster_ip=ADDRESS,
