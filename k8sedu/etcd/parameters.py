@@ -22,6 +22,7 @@ from k8sedu.defaults import (
 )
 from k8sedu.etcd.faults import CLIENT, FAULTS, check_line
 from k8sedu.etcd.releases import Release
+from k8sedu.etcd.watch_options import WatchOptions
 from k8sedu.limits import CLIENTS, KEYS
 from k8sedu.loading.settings_classes import documents_fields, settings_class
 from k8sedu.raft.algorithm.config import ETCD_CONFIG, Config
@@ -109,6 +110,11 @@ class Clients(NamedTuple):
             with a line such as `put a 1` gets one by itself.
         renews_forever: Whether a client renews a lease until etcd says that it is gone. By default,
             it gives up after a whole TTL without an answer, as etcd's own client does.
+        requires_leader: Whether watches move away from a member that has no leader, as with
+            `WithRequireLeader`. By default they stay, and receive nothing while it is cut off.
+        requests_progress: Whether each ping also asks for the progress of the watches, as
+            `RequestProgress` does. By default, a watch resumes after its last event, and is
+            canceled if that revision has been compacted. Up to k8sedu 0.8.0, both were on.
 
     >>> Clients(writers=2, watchers=1).names
     {'c1': 'writer', 'c2': 'writer', 'c3': 'watcher'}
@@ -133,6 +139,8 @@ class Clients(NamedTuple):
     retries: bool = False
     operators: int = 0
     renews_forever: bool = False
+    requires_leader: bool | None = None
+    requests_progress: bool | None = None
 
     @property
     def names(self) -> dict[str, str]:
@@ -156,6 +164,11 @@ class Clients(NamedTuple):
             raise ClientsError("timeout_ms and ping_ms must be positive, and ttl_s at least 1.")
         if self.keepers and self.ttl_s % 1:
             raise ClientsError(f"ttl_s is {self.ttl_s}, expected a whole number of seconds.")
+        for name in WatchOptions._fields:
+            if getattr(self, name) not in (None, False, True):
+                raise ClientsError(
+                    f"{name} is {getattr(self, name)!r:.40}, expected True or False."
+                )
         ratios = (self.reads_ratio, self.deletes_ratio, self.txns_ratio)
         if min(ratios) < 0 or sum(ratios) > 1 or not self.keys:
             raise ClientsError(

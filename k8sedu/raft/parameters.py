@@ -382,7 +382,13 @@ NEWER_SETTINGS = {
         "lease_reads",
         "etcd_rules",
     ),
-    "clients": ("follower_reads", "operators", "renews_forever"),
+    "clients": (
+        "follower_reads",
+        "operators",
+        "renews_forever",
+        "requires_leader",
+        "requests_progress",
+    ),
     "raft": ("situation",),
     "etcd": (
         "spares",

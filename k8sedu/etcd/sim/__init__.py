@@ -84,6 +84,11 @@ def _sends_messages(run: Trace, arguments: Mapping[str, Any]) -> bool:
     return has_clients or bool(SENDS_MESSAGES.is_met(run, arguments))
 
 
+def _has_watch(run: Trace, _: object) -> bool:
+    requests = run.where("receive_client_request")
+    return any(step.detail.command.startswith("watch ") for step in requests)
+
+
 # Each `Need` names some settings, the condition under which they affect a run, and the reason to
 # report if they do not.
 @READER.serves(
@@ -108,6 +113,11 @@ def _sends_messages(run: Trace, arguments: Mapping[str, Any]) -> bool:
         "clients.renews_forever",
         lambda run, _: run.where("keep_alive_sent"),
         "no client keeps a lease alive; add keepers=1, or a line such as `keep 7`",
+    ),
+    Need(
+        "clients.requires_leader clients.requests_progress",
+        _has_watch,
+        "no client watches a key; add watchers=1, or a line such as `watch a`",
     ),
     Need("catch_up_entries", lambda run, _: run.where("snapshot"), "no member takes a snapshot"),
     Need(

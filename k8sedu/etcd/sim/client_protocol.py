@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Protocol
 
+from k8sedu.etcd.watch_options import WatchOptions
 from k8sedu.raft.sim.world import Receiver
 from k8sedu.sim.script_runner import NO_LINE, RunningLine
 
@@ -15,6 +16,7 @@ class SimulatedClient(Receiver, Protocol):
     kind: str
     status: str
     deadline_us: int
+    watch_options: WatchOptions
     sources: dict[str, RunningLine]
 
     def do(self, line: str, source: RunningLine = NO_LINE) -> None:

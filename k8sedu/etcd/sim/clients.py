@@ -27,6 +27,7 @@ from k8sedu.etcd.sim.command_lines import settle_abandoned, settle_answered
 from k8sedu.etcd.sim.lease_keeper import LeaseKeeper
 from k8sedu.etcd.sim.member import RENEWAL
 from k8sedu.etcd.sim.stream import WatchStream
+from k8sedu.etcd.watch_options import WatchOptions
 from k8sedu.raft.algorithm.messages import Message
 from k8sedu.sim.grammar import strip_point
 from k8sedu.sim.outcomes import no_effect, waiting
@@ -47,6 +48,7 @@ class Client:
         self.name = name
         self.world = world
         self.options = options
+        self.watch_options = WatchOptions.of(options._asdict(), world.defaults)
         self.random = generator
         self.members = tuple(name for name in world.members if world.members[name].node.is_voter)
         self.target = self.random.choice(self.members)

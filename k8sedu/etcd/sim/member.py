@@ -121,6 +121,8 @@ class Stream(NamedTuple):
 
     connection: int
     stream: int
+    leaderless_since_us: int | None = None
+    """When a ping on this connection first found the member without a leader."""
 
 
 class Member(Server):

@@ -1,5 +1,12 @@
 """The watches of one client and their connection: events arrive in order and only once, and the
 client switches to another member if this one fails.
+
+With `WithRequireLeader`, the Go client closes a watch that has lost its leader, and the program has
+to watch again. The simulated client does both.
+
+Left out: the Go client resumes a watch without any event at the revision of its creation, and not
+after it. It also pings only if `DialKeepAliveTime` is set, but the model has no other way to notice
+a crash.
 """
 
 from __future__ import annotations
@@ -14,6 +21,7 @@ from k8sedu.etcd.api import WatchCreateRequest
 from k8sedu.etcd.parameters import Clients
 from k8sedu.etcd.sim.frames import text
 from k8sedu.etcd.store.ranges import bounds
+from k8sedu.etcd.watch_options import BYE, PING, PROGRESS, WatchOptions
 from k8sedu.sim.outcomes import refuse
 from k8sedu.sim.script_runner import NO_LINE, RunningLine
 from k8sedu.trace import Frozen
@@ -29,6 +37,7 @@ class StreamOwner(Protocol):
     name: str
     world: Cluster
     options: Clients
+    watch_options: WatchOptions
     target: str
 
     def after(self, delay_ms: float, action: Any, *arguments: Any) -> None:
@@ -89,6 +98,8 @@ class WatchStream:
         self.heard_us = 0
         """When the last message was processed, or the connection was opened."""
         self.is_pinging = False
+        self.refusal = ""
+        """Why the member has refused the connection, if it has."""
 
     # -- requests ----------------------------------------------------------------------------------
 
@@ -109,7 +120,7 @@ class WatchStream:
 
     def stop(self) -> None:
         """End all watches."""
-        self.client.post(str(self.connection), "bye", to=self.member or self.client.target)
+        self.client.post(str(self.connection), BYE, to=self.member or self.client.target)
         self.watches.clear()
         if self.client.world.defaults.has(Correction.REOPENED_WATCHES):
             self.member = ""
@@ -129,6 +140,7 @@ class WatchStream:
 
     def _open_connection(self, member: str) -> None:
         self.member = member
+        self.refusal = ""
         self.expected = 1
         self.connection += 1
         self.early.clear()
@@ -149,10 +161,13 @@ class WatchStream:
         options = self.client.options
         now_us = self.client.world.now_us
         max_silence_us = 2_500 * options.ping_ms  # two and a half intervals
-        if now_us - self.heard_us > max_silence_us:
+        if self.refusal:
+            self.move(self.refusal)
+        elif now_us - self.heard_us > max_silence_us:
             self.move("silence")
         else:
-            self.client.post(str(self.connection), "progress", to=self.member)
+            command = PROGRESS if self.client.watch_options.requests_progress else PING
+            self.client.post(str(self.connection), command, to=self.member)
         self.client.after(options.ping_ms, self._check_connection)
 
     # -- events ------------------------------------------------------------------------------------
@@ -163,6 +178,10 @@ class WatchStream:
         if int(connection) != self.connection or not self.watches:
             return
         update = json.loads(body)
+        if "is_refused" in update:
+            # Moving at once would circle through the members until one of them has a leader.
+            self.refusal = update["closed"]
+            return
         if "closed" in update:
             self.move(update["closed"])
             return
@@ -202,6 +221,8 @@ class WatchStream:
 
     def _handle_progress(self, update: dict[str, Any]) -> None:
         """Handle the progress of all watches up to this revision."""
+        if not self.client.watch_options.requests_progress:
+            return  # the answer to a ping only shows that the connection is alive
         for watch in self.watches.values():
             if watch.next_revision:
                 watch.next_revision = max(watch.next_revision, update["revision"] + 1)

@@ -6,7 +6,7 @@ loses and reorders messages, so messages are numbered; the client sorts them, an
 if a message is missing. It can then continue on any member, from the last revision that it received
 plus one.
 
-Source: etcd 3.5, server/etcdserver/api/v3rpc/watch.go; client/v3/watch.go (resume).
+Source: etcd 3.6.6, server/etcdserver/api/v3rpc/{watch,interceptor}.go; client/v3/watch.go (resume).
 """
 
 from __future__ import annotations
@@ -15,15 +15,30 @@ import json
 from collections.abc import Sequence
 from typing import Any, Protocol
 
+from k8sedu.corrections import Correction
+from k8sedu.defaults import Defaults
 from k8sedu.etcd import commands
-from k8sedu.etcd.api import WatchResponse
+from k8sedu.etcd.api import Header, WatchResponse
+from k8sedu.etcd.errors import NoLeaderError
 from k8sedu.etcd.sim.member import Member, RequestSender, Stream
 from k8sedu.etcd.sim.step_details import event_row
+from k8sedu.etcd.watch_options import BYE, PING, PROGRESS
 from k8sedu.raft.algorithm.messages import Message
+
+ALL_WATCHES = -1
+"""The watch ID of a response that concerns the whole connection."""
+MAX_LOOKS_WITHOUT_LEADER = 3
+NO_LEADER = NoLeaderError.message
 
 
 class Environment(Protocol):
     """The environment of a member: a network and a recorder."""
+
+    defaults: Defaults
+
+    @property
+    def now_us(self) -> int:
+        """The simulated time."""
 
     def send(self, messages: Sequence[Message]) -> None:
         """Send messages over the network."""
@@ -32,20 +47,66 @@ class Environment(Protocol):
         """Record a step of the member."""
 
 
-def take(world: Environment, member: Member, asker: RequestSender, command: str) -> None:
-    """Handle a client's message on its connection: create a watch, request the progress, or
-    close.
-    """
+def take(
+    world: Environment,
+    member: Member,
+    asker: RequestSender,
+    command: str,
+    *,
+    requires_leader: bool = False,
+) -> None:
+    """Handle a client's message on its connection: create a watch, answer a ping, or close."""
+    client = asker.client
     connection = int(asker.serial)
-    session = member.streams.get(asker.client)
+    session = member.streams.get(client)
     if session is not None and session.connection > connection:
         return  # the message is from a connection that the client has dropped
-    if command == "bye":
-        _close_connection(member, asker.client)
-    elif command == "progress":
-        _report_progress(world, member, asker.client, connection)
+    is_open = session is not None and session.connection == connection
+    if command == BYE:
+        _close_connection(member, client)
+    elif command not in (PING, PROGRESS):
+        if requires_leader and not is_open and _refuses_connections(world, member):
+            refusal = {"closed": NO_LEADER, "is_refused": True}
+            _post_message(world, member, client, (connection, 0), refusal)
+        else:
+            _create_watch(world, member, client, connection, command)
+    elif requires_leader and _has_lost_leader(world, member, session if is_open else None):
+        _end_connection(world, member, client, connection, NO_LEADER)
+    elif is_open:
+        _answer_ping(world, member, client, command)
     else:
-        _create_watch(world, member, asker.client, connection, command)
+        _end_connection(world, member, client, connection, "this member knows no such connection")
+
+
+def _refuses_connections(world: Environment, member: Member) -> bool:
+    return member.node.leader is None and world.defaults.has(Correction.WATCH_OPTIONS)
+
+
+def _has_lost_leader(world: Environment, member: Member, session: Stream | None) -> bool:
+    """Return whether a member has lacked a leader for so long that it ends a connection."""
+    if member.node.leader is not None:
+        return False
+    if session is None or not world.defaults.has(Correction.WATCH_OPTIONS):
+        return True
+    # Reconnecting is costly, so etcd keeps a connection through an ordinary election. It looks once
+    # per election timeout, and gives up at the third look in a row.
+    election_us = member.config.election_ticks_min * member.tick_us
+    since_us = session.leaderless_since_us or world.now_us
+    return 1 + round((world.now_us - since_us) / election_us) >= MAX_LOOKS_WITHOUT_LEADER
+
+
+def _answer_ping(world: Environment, member: Member, client: str, command: str) -> None:
+    """Confirm that a connection is alive, on request with the progress of its watches."""
+    session = member.streams[client]
+    since_us = None if member.node.leader else session.leaderless_since_us or world.now_us
+    member.streams[client] = session._replace(leaderless_since_us=since_us)
+    if command == PING:
+        pong = WatchResponse(Header(member.etcd.store.revision), ALL_WATCHES)
+        _send_response(world, member, client, pong, watch=ALL_WATCHES)
+        return
+    send_watch_events(world, member)
+    member.etcd.hub.progress(session.stream)
+    send_watch_events(world, member)
 
 
 def _create_watch(
@@ -67,21 +128,11 @@ def _create_watch(
     send_watch_events(world, member)
 
 
-def _report_progress(world: Environment, member: Member, client: str, connection: int) -> None:
-    """Report the progress of a connection's watches, or that the connection is closed."""
-    session = member.streams.get(client)
-    if session is None or session.connection != connection or member.node.leader is None:
-        reason = (
-            "etcdserver: no leader"
-            if member.node.leader is None
-            else "this member knows no such connection"
-        )
-        _close_connection(member, client)
-        _post_message(world, member, client, (connection, 0), {"closed": reason})
-        return
-    send_watch_events(world, member)
-    member.etcd.hub.progress(session.stream)
-    send_watch_events(world, member)
+def _end_connection(
+    world: Environment, member: Member, client: str, connection: int, reason: str
+) -> None:
+    _close_connection(member, client)
+    _post_message(world, member, client, (connection, 0), {"closed": reason})
 
 
 def send_watch_events(world: Environment, member: Member) -> None:

@@ -50,6 +50,7 @@ from k8sedu.etcd.sim.client_protocol import SimulatedClient
 from k8sedu.etcd.sim.command_lines import settle_answered, settle_applied
 from k8sedu.etcd.sim.member import Member, RequestSender
 from k8sedu.etcd.sim.step_details import answer_of, detail_of, spell_entries
+from k8sedu.etcd.watch_options import is_stream_command
 from k8sedu.raft.algorithm.messages import Entry, Message
 from k8sedu.raft.algorithm.ready import Read, Ready
 from k8sedu.raft.faults.orders import current_leader, turn_away
@@ -200,9 +201,10 @@ class Cluster(World):
             "client": client,
             "command": command,
         }
-        if command in ("progress", "bye") or command.startswith("watch "):
+        if is_stream_command(command):
             self.carry_out(member, Ready(), "receive_client_request", detail)
-            watching.take(self, member, sender, command)
+            options = self.people[client].watch_options
+            watching.take(self, member, sender, command, requires_leader=options.requires_leader)
         else:
             self.ask(
                 member,

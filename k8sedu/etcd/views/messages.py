@@ -17,6 +17,7 @@ from k8sedu.etcd.views.answers import find_error
 from k8sedu.etcd.views.key_labels import printable
 from k8sedu.etcd.views.requests.history import History
 from k8sedu.etcd.views.source import scenario_text
+from k8sedu.etcd.watch_options import BYE, PING, PROGRESS
 from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say
 from k8sedu.raft.views.messages.film import build_film
 from k8sedu.raft.views.messages.flights import Flight, list_flights
@@ -84,7 +85,7 @@ class EtcdWording(Wording):
     def is_ping(self, flight: Flight) -> bool:
         """Return whether a message only checks that the connection of a watch is alive."""
         if flight.kind == "client_request":
-            return _read_command(flight) == "progress"
+            return _read_command(flight) in (PING, PROGRESS)
         return flight.kind == "client_reply" and _read_answer(flight).get("watch") == -1
 
     def word_command(self, data: str) -> str:
@@ -106,7 +107,7 @@ class EtcdWording(Wording):
             clauses = [condition, f"then {branches}"]
         elif command.startswith("watch "):
             clauses = [command.rpartition(" as ")[0]]
-        elif command == "bye":
+        elif command == BYE:
             clauses = [Words("close the watches", "关闭监视")]
             reason = Words("The client expects no reply.", "客户端不需要回复。")
         elif command.endswith(SERIALIZABLE):

@@ -254,7 +254,7 @@ def test_a_watch_of_a_compacted_revision_is_canceled() -> None:
 )
 def test_a_watch_reconnects_after_its_last_progress(fault: str, time_ms: int, why: str) -> None:
     """The ping at 110 ms reports revision 2. Two unanswered pings end the connection."""
-    clients = etcd.Clients(ping_ms=100)
+    clients = etcd.Clients(ping_ms=100, requires_leader=True, requests_progress=True)
     run = simulate(f"at 10 watch a; at 20 put b 1; at 150 {fault}", clients=clients, frames=False)
     step = run.where("watch_reconnect")[0]
     assert (step.time_ms, step.detail.why, step.detail.watches) == (time_ms, why, ((1, 3),))
@@ -372,7 +372,7 @@ def test_a_keeper_asks_again_for_a_lease_that_it_did_not_get() -> None:
 def test_all_watches_of_a_client_share_one_ping() -> None:
     """It starts with the first watch."""
     run = simulate("at 10 watch a; at 20 watch b", 250, size=2, clients=etcd.Clients(ping_ms=100))
-    assert times_ms(run, "receive_client_request", command="progress") == [111, 211]
+    assert times_ms(run, "receive_client_request", command="ping") == [111, 211]
 
 
 @pytest.mark.parametrize(("sent_ms", "reply_ms"), [(250, 252), (450, 601)])

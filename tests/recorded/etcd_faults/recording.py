@@ -71,7 +71,9 @@ def find_closest_seed(recording: Recording, *, release: str = "") -> tuple[int, 
 def simulate(recording: Recording, seed: int, *, release: str = "") -> Trace:
     """Run the scenario of a recording in the model, with the default release or another one."""
     release_line = f"release {release}" if release else ""
-    scenario = parse(f"seed {seed}\n{release_line}\n{recording.scenario}")
+    # The recording client's watches require a leader.
+    settings = f"seed {seed}\n{release_line}\nclients.requires_leader true"
+    scenario = parse(f"{settings}\n{recording.scenario}")
     return etcd.run_scenario(scenario, frames=False)
 
 

@@ -15,6 +15,7 @@ from k8sedu.etcd.views.key_labels import key_of
 from k8sedu.etcd.views.member.captions import sentence
 from k8sedu.etcd.views.requests.captions import narrate_commit, narrate_reply, narrate_request
 from k8sedu.etcd.views.requests.history import NEVER, Commit, Exchange, History, Value
+from k8sedu.etcd.views.watch_states import list_watch_facts
 from k8sedu.language import Words, join_with_and, say
 from k8sedu.raft.views.explain.outages import list_steps
 from k8sedu.raft.views.explain.servers import Servers
@@ -108,21 +109,17 @@ class ClusterExplainer:
     def _explain_client(self, name: str) -> Answer:
         client = self._frame["clients"][name]
         facts = [Fact(say(*CLIENT_STATES[client["status"]], request=client["request"]))]
-        if client["status"] != "stopped":
-            facts += (
-                state_fact(
-                    "watches {key} on {member}",
-                    "在 {member} 上监视 {key}",
-                    key=watch["key"],
-                    member=watch["member"],
-                )
-                for watch in client["watches"].values()
-            )
+        facts += list_watch_facts(self._question.run, self._frame, name)
+        canceled = self._find_canceled_watch(name)
+        if canceled:
+            facts.append(state_fact("has lost its watch", "已失去监视"))
         now = self._question.step
         outages = self._servers.outages.find_at([name], now.time_us, now.time_us)
         for watch in () if outages else client["watches"].values():
             outages += self._servers.outages.find_before_commit(watch["member"], now)
         causes = self._describe_steps(list_steps(outages))
+        if canceled:
+            causes += self._explain_cancellation(canceled)
         exchanges = [exchange for exchange in self._history.exchanges if exchange.client == name]
         if client["status"] == "waiting":
             causes += [
@@ -136,6 +133,28 @@ class ClusterExplainer:
         history = [*self._describe_steps(news), *self._describe_exchanges(exchanges)]
         draw = partial(self._question.draw, "requests")
         return Answer(StateRow(name, tuple(facts)).text, causes, history, draw)
+
+    def _list_watch_steps(self, client: str, *kinds: str) -> list[Step]:
+        return [step for step in self._question.list_steps(*kinds) if step.actor == client]
+
+    def _find_canceled_watch(self, client: str) -> Step | None:
+        """Return the cancellation that has left a client without any watch, if there is one."""
+        steps = self._list_watch_steps(client, "watch_created", "watch_canceled", "client_crash")
+        is_canceled = bool(steps) and steps[-1].kind == "watch_canceled"
+        return steps[-1] if is_canceled and not self._frame["clients"][client]["watches"] else None
+
+    def _explain_cancellation(self, canceled: Step) -> list[Entry]:
+        """Return the compaction, the move that has met it, and the cancellation itself."""
+        compactions = [
+            step
+            for step in self._question.list_steps("compact")
+            if "error" not in step.detail
+            and step.detail["at"] == canceled.detail["compact_revision"]
+        ]
+        steps = self._list_watch_steps(canceled.actor, "watch_reconnect", "watch_created")
+        # A member confirms a watch before it cancels it. A move counts only if it came just before.
+        moves = [step for step in steps[-2:] if step.kind == "watch_reconnect"]
+        return self._describe_steps([*compactions[:1], *moves, canceled])
 
     def explain_key(self, key: str) -> Answer:
         """Return the answer about a key."""

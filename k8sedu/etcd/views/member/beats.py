@@ -29,6 +29,7 @@ from k8sedu.etcd.views.member.moments import (
     read_request_id,
     read_statuses,
 )
+from k8sedu.etcd.watch_options import is_stream_command
 from k8sedu.raft.frames import Row
 from k8sedu.trace import Step, Trace
 
@@ -36,7 +37,6 @@ POWER = frozenset({"crash", "restart"})
 """If these happen to several members at one instant, they are one event."""
 CLIENT_KINDS = frozenset({"client_request", "client_reply", "client_gives_up"})
 CHECKPOINT_STEPS = 256
-_NO_REQUESTS = ("watch ", "progress", "bye")
 
 
 class Beat(NamedTuple):
@@ -244,7 +244,7 @@ class History:
         request = self._request
         is_waiting = request is not None and request.outcome == "waits"
         if step.kind == "client_request" and "attempt" in detail:
-            if detail["to"] == self.member and not detail["command"].startswith(_NO_REQUESTS):
+            if detail["to"] == self.member and not is_stream_command(detail["command"]):
                 self._request = Request(step.actor, detail["command"])
             elif request and is_waiting and request.client == step.actor:
                 self._request = request._replace(outcome="unanswered")

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from functools import partial
 
+from k8sedu.etcd.errors import NoLeaderError
 from k8sedu.etcd.views.member import request_captions
 from k8sedu.etcd.views.member.request_captions import describe_dropped_proposal
 from k8sedu.etcd.views.txn.rows import compare_text
@@ -123,6 +124,34 @@ def _describe_watch_event(actor: str, detail: Frozen) -> Words:
     return Words(
         f"**{actor} receives {revisions}** from {member}.",
         f"**{actor} 从 {member} 收到**修订版本 {first} 到 {last} 的变化。",
+    )
+
+
+def _describe_watch_move(actor: str, detail: Frozen) -> Words:
+    left = detail["left"]
+    en = f"**{actor} moves its watch to {detail['to']}**"
+    zh = f"**{actor} 把监视转到 {detail['to']}**"
+    if detail["why"] == NoLeaderError.message:
+        en += f", because {left} has no leader"
+        zh += f"，因为 {left} 没有领导者"
+    revisions = {revision for _, revision in detail["watches"]}
+    # A watch that was never confirmed has no revision yet, and several watches may differ.
+    if len(revisions) > 1 or 0 in revisions:
+        return Words(f"{en}.", f"{zh}。")
+    (first,) = revisions
+    return Words(
+        f"{en}. It asks for the changes from revision {first} on.",
+        f"{zh}。它请求从修订版本 {first} 开始的变化。",
+    )
+
+
+def _describe_canceled_watch(actor: str, detail: Frozen) -> Words:
+    en = zh = detail["reason"]
+    if oldest := detail["compact_revision"]:
+        en = f"it needs changes from before revision {oldest}, which compaction has discarded"
+        zh = f"它需要修订版本 {oldest} 之前的变化，而这些变化已被压缩"
+    return Words(
+        f"**The watch of {actor} is canceled**: {en}.", f"**{actor} 的监视被取消**：{zh}。"
     )
 
 
@@ -261,14 +290,8 @@ SENTENCES: dict[str, CaptionWriter] = {
         f"**The watch of {actor} is open**, starting at revision {detail['start_revision']}.",
         f"**{actor} 的监视（watch）已建立**，从修订版本 {detail['start_revision']} 开始。",
     ),
-    "watch_reconnect": lambda actor, detail: Words(
-        f"**{actor} moves its watch to {detail['to']}** and resumes where it left off.",
-        f"**{actor} 把监视转到 {detail['to']}**，从断点继续。",
-    ),
-    "watch_canceled": lambda actor, detail: Words(
-        f"**The watch of {actor} is cancelled**: {detail['reason']}.",
-        f"**{actor} 的监视被取消**：{detail['reason']}。",
-    ),
+    "watch_reconnect": _describe_watch_move,
+    "watch_canceled": _describe_canceled_watch,
     "snapshot_installed": lambda actor, detail: Words(
         f"**{actor} loads the leader's snapshot**: revision {detail['revision']}.",
         f"**{actor} 载入领导者的快照**：修订版本 {detail['revision']}。",

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from k8sedu.etcd.views.answers import describe_answer
+from k8sedu.etcd.watch_options import is_stream_command
 from k8sedu.language import Words, say
 from k8sedu.trace import Frozen
 
@@ -108,7 +109,7 @@ def _describe_received_request(actor: str, detail: Frozen) -> Words:
 
 
 def _describe_unlogged_request(actor: str, client: str, command: str) -> Words:
-    if command in ("progress", "bye") or command.startswith("watch "):
+    if is_stream_command(command):
         return Words(
             f"**{actor} receives a message from {client}** on its watch connection: {command}.",
             f"**{actor} 在监视连接上收到 {client} 的消息：** {command}。",

@@ -20,6 +20,7 @@ from k8sedu.etcd.views.term_revision.captions import chart_title
 from k8sedu.etcd.views.term_revision.chart import Terms
 from k8sedu.etcd.views.term_revision.film import SLIDE_LANES, overview
 from k8sedu.etcd.views.term_revision.history import TermHistory
+from k8sedu.etcd.views.watch_states import list_lagging_watchers
 from k8sedu.language import Words, plural, say
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.plots import charts
@@ -184,7 +185,7 @@ def _draw_watches(
     trace: Trace, scale: TimeScale, *, ax: Axes | None, language: str | None, theme: Theme
 ) -> Axes:
     deliveries = received(trace)
-    clients = sorted({row.client for row in deliveries})
+    clients = sorted({step.actor for step in trace.where("watch_created")})
     title = _make_watch_title(trace, len(clients))
     size = CHART_WIDTH, BASE_HEIGHT + LANE_HEIGHT * (len(clients) + 1)
     axes = charts.axes(ax, title=choose_translation(title, language), size=size, theme=theme)
@@ -235,12 +236,18 @@ def _describe_reconnects(trace: Trace, scale: TimeScale) -> Iterable[StateRow]:
 
 def _make_watch_title(trace: Trace, count: int) -> Words:
     """Say whether each watch received its events once and in order, and whether one was ended."""
-    if not count:
-        return Words("No watcher received an event", "没有监视方收到事件")
     en = plural(count, "watcher")
     zh = f"{count} 个监视方"
     if any(step.detail.get("compact_revision") for step in trace.where("watch_canceled")):
         return Words(f"{en}: a compaction ended a watch", f"{zh}：压缩使一个监视终止")
+    if lagging := list_lagging_watchers(trace[-1]):
+        client, member = lagging[0]
+        return Words(
+            f"{en}: {client} is still on {member}, which has no leader",
+            f"{zh}：{client} 仍连着没有领导者的 {member}",
+        )
+    if not trace.where("watch_event"):
+        return Words("No watcher received an event", "没有监视方收到事件")
     last_revisions: dict[tuple[str, int], int] = {}
     for step in trace.where("watch_event"):
         watch = step.actor, step.detail["watch"]

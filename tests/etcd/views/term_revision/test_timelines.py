@@ -62,7 +62,7 @@ def test_the_title_names_the_terms(run: Trace) -> None:
             ("watch a from 2", "compact 3", "watch a from 2"),
             "1 watcher: a compaction ended a watch",
         ),
-        (("compact 3", "watch a from 2"), "No watcher received an event"),
+        (("compact 3", "watch a from 2"), "1 watcher: a compaction ended a watch"),
     ],
 )
 def test_the_title_of_the_watch_lanes_is_true(commands: tuple[str, ...], title: str) -> None:
