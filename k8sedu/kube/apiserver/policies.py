@@ -34,6 +34,7 @@ from k8sedu.kube.apiserver.cel.checking import checked_type
 from k8sedu.kube.apiserver.cel.evaluation import evaluate
 from k8sedu.kube.apiserver.cel.values import DYN, CelError, UnsupportedError
 from k8sedu.kube.apiserver.crd_rules import message_of
+from k8sedu.kube.apiserver.lookup import Lookup
 from k8sedu.kube.apiserver.policy_matching import (
     Write,
     list_resource_patterns,
@@ -116,6 +117,7 @@ class Policies:
             run must be the same on every machine.
         node_warnings: returns the nodes' warnings about an object that a client has written. Its
             second argument is the previous version of the object.
+        admit: a further check, which sees each write first.
     """
 
     def __init__(
@@ -124,7 +126,9 @@ class Policies:
         *,
         is_served: bool = True,
         node_warnings: Callable[[ApiObject, ApiObject | None], list[str]] = lambda *_: [],
+        admit: Callable[[Lookup, Write], None] = lambda *_: None,
     ) -> None:
+        self.admit = admit
         self.catalog = catalog
         self.node_warnings = node_warnings
         self.is_served = is_served
@@ -165,6 +169,7 @@ class Policies:
             ApiError: a policy or a webhook rejects it.
         """
         write = Write(operation, new, old, subresource)
+        self.admit(server.storage, write)
         if group(type(write.object)) == ADMISSION:
             # Policies and webhooks themselves are exempt, so that a wrong one can be corrected.
             self._is_in_use = True

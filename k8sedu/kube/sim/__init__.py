@@ -4,7 +4,7 @@ Read in this order:
 
 1. `settings`: the size and the delays of the cluster; `lines`: the lines of a scenario
 2. `cluster`: the clock, the API servers, and the watches; `connection`: how components call the API
-   server; `etcd`: the members that store its data
+   server; `etcd`: the members that store its data; `accounts`: the ServiceAccounts that it assumes
 3. `component`, `worker`: the interface of all programs, the cluster as they see it, and the timing
    of a controller's loop
 4. `controller_manager`; `scheduler`, `scheduler_client`, `scheduler_loop`, `evictor`,

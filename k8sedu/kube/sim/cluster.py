@@ -46,6 +46,7 @@ from k8sedu.kube.controllers.registry import (
 )
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.kubelet.behavior_language import Scenario
+from k8sedu.kube.sim.accounts import Accounts
 from k8sedu.kube.sim.assumed_provisioners import ASSUMED_PROVISIONERS, AssumedProvisioners
 from k8sedu.kube.sim.clients import Clients
 from k8sedu.kube.sim.component import Component, ErrorHandler, Listener, Terminal
@@ -175,16 +176,18 @@ class Cluster:
         """
         self.catalog = Catalog(self.CUSTOM_CLASSES)
         """The kinds of objects in this cluster, including custom resources."""
+        self.settings = settings.fill_in_defaults()
+        self.defaults = read_defaults(self.settings.defaults)
+        self.accounts = Accounts(self.defaults)
         self.policies = Policies(
             self.catalog,
             is_served=clock_ms is not None,
             node_warnings=lambda new, old: start_warnings(new, old, self.scenario, settings),
+            admit=self.accounts.admit,
         )
         self.env = simpy.Environment(initial_time=0)
         self.without = without
         """The rules of `kube.sim.rules` that are switched off."""
-        self.settings = settings.fill_in_defaults()
-        self.defaults = read_defaults(self.settings.defaults)
         self.seed = seed
         self._saved_objects = objects or {}
         self._listeners: dict[type[ApiObject], list[Listener]] = {}

@@ -3,6 +3,7 @@ predicate over one step of a run.
 
 They are checked while a run is simulated (`kube.simulate`), in a saved trace, and in the random
 runs of a search. A controller may react late, but it must never violate an invariant.
+`invariant_scopes` says whose steps each one binds.
 
 Frames share their unchanged parts, so the checks use `is` to skip steps that cannot matter. In a
 frame, `sets` are the ReplicaSets. A Deployment may have at `most` so many Pods, needs at `least` so
@@ -19,6 +20,9 @@ from collections.abc import Callable, Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
+from k8sedu.corrections import Correction
+from k8sedu.defaults import CURRENT, Defaults, read_stored_defaults
+from k8sedu.kube.sim.invariant_scopes import SCOPES, find_scaled_deployment, sum_sets
 from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step, Trace
 
@@ -72,6 +76,18 @@ def _count_deployment_pods(frame: Frozen, current: Frozen) -> dict[str, int]:
 
 
 def _check_surge(step: Step, before: Frozen, after: Frozen) -> str:
+    """Check the sizes that the Deployment controller gives its ReplicaSets."""
+    if name := find_scaled_deployment(step, before, after):
+        size = sum_sets(after, name, "replicas")
+        max_pods = after.deployments[name].most
+        # Scaling down lowers the limit before the sizes, so only growth is a violation.
+        if size > max(max_pods, sum_sets(before, name, "replicas")):
+            return f"{name} asks for {size} Pods, expected at most {max_pods}"
+    return ""
+
+
+def _check_surge_of_pods(step: Step, before: Frozen, after: Frozen) -> str:
+    """Check the Pods themselves, as a run without `Correction.OWN_PROMISES` does."""
     if step.kind not in {"create", "update"}:  # only these steps add Pods
         return ""
     if all(after[group] is before[group] for group in ("deployments", "sets", "pods")):
@@ -191,8 +207,8 @@ def _check_observed_generation(_: Step, __: Frozen, after: Frozen) -> str:
 INVARIANTS = {
     "surge": Invariant(
         Words(
-            "A rollout never has more Pods than replicas plus surge.",
-            "滚动更新时，Pod 数不超过副本数加 surge。",
+            "A rollout never asks for more Pods than replicas plus surge.",
+            "滚动更新要求的 Pod 数不超过副本数加 surge。",
         ),
         _check_surge,
     ),
@@ -229,21 +245,29 @@ INVARIANTS = {
 """Name → invariant."""
 
 
-def broken_by(step: Step, before: Frozen, after: Frozen) -> Violation | None:
+_UNSCOPED = INVARIANTS | {"surge": INVARIANTS["surge"]._replace(predicate=_check_surge_of_pods)}
+
+
+def broken_by(
+    step: Step, before: Frozen, after: Frozen, *, defaults: Defaults = CURRENT
+) -> Violation | None:
     """Return the first invariant that a step violates; O(Pods)."""
-    for name, invariant in INVARIANTS.items():
+    is_scoped = defaults.has(Correction.OWN_PROMISES)
+    for name, invariant in (INVARIANTS if is_scoped else _UNSCOPED).items():
         message = invariant.predicate(step, before, after)
-        if message:
+        if not message:
+            continue
+        binds = SCOPES.get(name) if is_scoped else None
+        if binds is None or binds(step, before, after):
             return Violation(name, message, step.index)
     return None
 
 
 def violations(trace: Trace) -> Iterator[Violation]:
     """Yield every violation in a run with frames, step by step."""
+    defaults = read_stored_defaults(trace.parameters)
     for before, step in pairwise(trace.steps):
-        if (
-            before.frame is not None
-            and step.frame is not None
-            and (violation := broken_by(step, before.frame, step.frame)) is not None
-        ):
+        if before.frame is None or step.frame is None:
+            continue
+        if violation := broken_by(step, before.frame, step.frame, defaults=defaults):
             yield violation

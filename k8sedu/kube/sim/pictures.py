@@ -36,6 +36,7 @@ from k8sedu.kube.controllers.jobs.plan import COMPLETE, FAILED
 from k8sedu.kube.controllers.runtime.ownership import HASH_LABEL
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 from k8sedu.kube.controllers.statefulsets.pods import ordinals_of, size_of
+from k8sedu.kube.sim.accounts import identify_own_account
 from k8sedu.kube.sim.disk_pictures import DiskPictures
 from k8sedu.kube.sim.frame_groups import GROUPS
 from k8sedu.trace import Frozen
@@ -87,10 +88,13 @@ def _summarize_pod(pod: Pod, now_us: int) -> Frozen:
     restarts = sum(container_status.restart_count for container_status in statuses)
     is_daemon = pod.controller is not None and pod.controller.kind == "DaemonSet"
     daemon_fields = {"only_for": node_of(pod)} if is_daemon else {}
+    account = identify_own_account(pod)
+    account_fields = {"account": account} if account else {}
     template_hash = pod.labels.get(HASH_LABEL, "")
     mounts = tuple(_list_mounts(pod))
     return Frozen(
         owner=_owner_key(pod),
+        owner_uid=pod.controller.uid if pod.controller else "",
         node=pod.spec.node_name,
         phase=phase_of(pod),
         ready=is_ready(pod),
@@ -104,6 +108,7 @@ def _summarize_pod(pod: Pod, now_us: int) -> Frozen:
         labels=Frozen(pod.labels),
         obstacle=_find_obstacle(pod),
         **daemon_fields,
+        **account_fields,
     )
 
 
@@ -158,6 +163,7 @@ def _summarize_replica_set(replica_set: ReplicaSet, _: int) -> Frozen:
         hash=template_hash,
         images=images_of(replica_set.spec.template.spec),
         is_observed=is_observed,
+        uid=replica_set.metadata.uid,
         selector=_describe_selector(selector_of(replica_set)),
     )
 

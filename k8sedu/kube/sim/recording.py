@@ -39,15 +39,17 @@ Frames, all of them `Frozen`, objects by `namespace/name`:
     deployments   replicas, updated, ready, available, most, least, revision, paused, hash, images,
                   condition
     sets          ReplicaSets: owner, replicas, there, ready, available, revision, hash, images,
-                  is_observed (has their controller seen the latest spec?)
+                  is_observed (has their controller seen the latest spec?), uid
     pods          owner, node, phase (as kubectl shows it), ready, restarts, images, hash, ip,
                   created_us, mounts, labels, obstacle (the message of a Pod that cannot start),
-                  counts (does its ReplicaSet still count it?)
+                  counts (does its ReplicaSet still count it?), owner_uid, account (its key, unless
+                  it is `default`)
     services      selector, endpoints (keys of ready Pods), answered, lost
     stateful      StatefulSets: replicas, start, service, ready, updated, current, update, images,
                   claims
     disks         claims: volume, phase, node (where the disk is), attached (is it attached?),
                   attachment (its name)
+    assumed_accounts  the keys of ServiceAccounts that are only assumed to exist, if there are any
     others        (kind, key) of all other user-created objects
     custom        custom resources by kind/namespace/name, if there are any: fields (name, value),
                   is_leaving
@@ -69,6 +71,7 @@ from k8sedu.kube.api.objects import Endpoints, Event, HorizontalPodAutoscaler, L
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.object_history import Version
 from k8sedu.kube.apiserver.server import ApiServer
+from k8sedu.kube.sim.accounts import Accounts
 from k8sedu.kube.sim.clients import ClientContext, Clients
 from k8sedu.kube.sim.component import Component
 from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection, Verb, format_object_name
@@ -92,6 +95,7 @@ class ServerProcesses(Protocol):
 class RecordingContext(ClientContext, Protocol):
     """The parts of the cluster that its frames show."""
 
+    accounts: Accounts
     etcd: Etcd | None
     clients: Clients
     components: dict[str, Component]
@@ -280,7 +284,9 @@ class Recording:
         """
         previous = self._last_frame
         self._last_frame = frame
-        violation = broken_by(step, previous, frame) if previous is not None else None
+        if previous is None:
+            return
+        violation = broken_by(step, previous, frame, defaults=self.cluster.defaults)
         if violation is not None and self.alarm is not None:
             self.alarm(violation)
         elif violation is not None:
@@ -342,6 +348,8 @@ class Recording:
         groups = self.pictures.frame(
             cluster.kubelets.frame(), cluster.proxies.frame(), cluster.clients.frame()
         )
+        if cluster.accounts.assumed:
+            groups["assumed_accounts"] = cluster.accounts.assumed
         return Frozen(
             components=Frozen(components),
             etcd=Frozen(etcd, foreign=foreign_writes),

@@ -5,9 +5,11 @@ its rules does.
 from __future__ import annotations
 
 import pytest
+from support.user_commands import FILES, run_random_session
 
-from k8sedu import kube
+from k8sedu import kube, use_defaults
 from k8sedu.kube.api.examples import DEPLOYMENT
+from k8sedu.kube.sim.invariant_scopes import SCOPES
 from k8sedu.kube.sim.invariants import INVARIANTS, broken_by, violations
 from k8sedu.trace import Frozen, Step
 
@@ -91,27 +93,94 @@ def test_without_expectations_a_pod_too_many_is_created() -> None:
     assert [each.name for each in violations(found)][:1] == ["wanted"]
 
 
-def pod(owner: str = "ReplicaSet/a", *, ready: bool = True) -> Frozen:
+# -- a user's commands -----------------------------------------------------------------------------
+
+STUCK = "at 0 image web:bad is never ready; at 0 apply -f web.json; at 4s set image deploy/web c=web:bad"
+
+
+def simulate(script):
+    """Run a script on the manifests of the generated sessions."""
+    return kube.simulate(FILES, script, duration="12s", requests_per_s=0, etcd_members=0)
+
+
+@pytest.mark.filterwarnings("ignore::k8sedu.ViolationWarning")
+@pytest.mark.parametrize(
+    ("command", "invariant"),
+    [
+        ("scale rs --all --replicas=4", "surge"),
+        ("label rs --all app=other --overwrite", "available"),
+        (
+            "patch deploy web --subresource=status --type=merge"
+            """ -p '{"status":{"observedGeneration":9}}'""",
+            "observed",
+        ),
+    ],
+)
+def test_a_user_cannot_break_a_controllers_promise(command, invariant):
+    """The run continues, as a real cluster does. With the defaults of 0.8.0, it ends."""
+    run = simulate(f"{STUCK}; at 8s {command}")
+    assert run[-1].kind == "end"
+    assert not list(violations(run))
+    with use_defaults("0.8.0"):
+        older = simulate(f"{STUCK}; at 8s {command}")
+    assert older[-1].detail.invariant == invariant == next(violations(older)).name
+
+
+@pytest.mark.parametrize(
+    "seed",
+    [
+        *range(6),
+        52,
+        198,
+        1415,
+        *(pytest.param(n, marks=pytest.mark.nightly) for n in range(200, 400)),
+    ],
+)
+def test_no_generated_session_violates_an_invariant(seed):
+    """The single seeds replace a ReplicaSet by its namesake, or adopt a Pod beyond the surge."""
+    assert run_random_session(seed, commands=14)[-1].kind == "end"
+
+
+# -- planted bugs ----------------------------------------------------------------------------------
+
+CONTROLLER = "k8sedu.kube.controllers.deployments"
+
+
+@pytest.mark.filterwarnings("ignore::k8sedu.ViolationWarning")
+@pytest.mark.parametrize(
+    ("function", "bug", "invariant"),
+    [
+        ("controller.next_size_of_new_set", lambda *_: 4, "surge"),
+        ("rolling.count_required_pods", lambda _: 0, "available"),
+    ],
+)
+def test_a_controller_that_breaks_its_promise_is_caught(function, bug, invariant, monkeypatch):
+    """It scales up at once, or keeps no Pod."""
+    monkeypatch.setattr(f"{CONTROLLER}.{function}", bug)
+    run = simulate(STUCK)
+    assert run[-1].detail.invariant == invariant
+    assert run[-2].actor == "deployment-controller"
+
+
+def pod(owner: str = "ReplicaSet/a") -> Frozen:
     """Return a Pod as in a frame."""
-    return Frozen(owner=owner, phase="Running", ready=ready)
+    return Frozen(owner=owner, node="n1", owner_uid="1", phase="Running", ready=True, counts=True)
 
 
+SET = Frozen(owner="Deployment/d", uid="1", replicas=2, available=2)
 GOOD = Frozen(
-    pods=Frozen({"p": pod(), "q": pod()}),
-    nodes=Frozen(n1=Frozen(runs=("p",)), n2=Frozen(runs=("q",))),
+    pods=Frozen({"a-p": pod(), "a-q": pod()}),
+    nodes=Frozen(n1=Frozen(runs=("a-p",)), n2=Frozen(runs=("a-q",))),
     etcd=Frozen(foreign=0),
-    sets=Frozen(a=Frozen(owner="Deployment/d", replicas=2, available=2)),
+    sets=Frozen(a=SET),
     deployments=Frozen(d=Frozen(replicas=2, most=3, least=2, generation=2, observed=2)),
 )
 BAD = {
-    "surge": GOOD.evolve(
-        pods=Frozen({name: pod() for name in "pqrs"}),
-        sets=Frozen(a=Frozen(owner="Deployment/d", replicas=4)),
-    ),
-    "wanted": GOOD.evolve(pods=Frozen({name: pod() for name in "pqr"})),
-    "available": GOOD.evolve(sets=Frozen(a=Frozen(owner="Deployment/d", replicas=1, available=2))),
-    "one owner": GOOD.evolve(pods=Frozen(p=pod("ReplicaSet/b"), q=pod())),
-    "one node": GOOD.evolve(nodes=Frozen(n1=Frozen(runs=("p",)), n2=Frozen(runs=("p",)))),
+    "surge": GOOD.evolve(sets=Frozen(a=SET.evolve(replicas=4))),
+    "wanted": GOOD.evolve(pods=GOOD.pods | {"a-r": pod()}),
+    "available": GOOD.evolve(sets=Frozen(a=SET.evolve(replicas=1))),
+    "one owner": GOOD.evolve(pods=GOOD.pods | {"a-p": pod("ReplicaSet/b")}),
+    "one node": GOOD.evolve(nodes=Frozen(n1=Frozen(runs=("a-p",)), n2=Frozen(runs=("a-p",)))),
     "one door": GOOD.evolve(etcd=Frozen(foreign=1)),
     "observed": GOOD.evolve(deployments=Frozen(d=GOOD.deployments.d.evolve(observed=3))),
 }
@@ -119,13 +188,11 @@ BAD = {
 
 @pytest.mark.parametrize("name", INVARIANTS)
 def test_each_promise_can_be_broken(name: str) -> None:
-    """Every invariant reports its planted violation, and none reports a correct state."""
-    kind, actor = (
-        ("update" if name in {"available", "one owner"} else "create"),
-        ("deployment" if name == "available" else "replicaset"),
-    )
-    step = Step(1, 0, kind, f"{actor}-controller", Frozen(), None)
+    """Every invariant reports its planted violation, but not a correct state or a user's write."""
+    step = Step(1, 0, "update", "deployment-controller", Frozen(object="Pod/a-r"), None)
+    if name == "wanted":
+        step = step._replace(kind="create", actor="replicaset-controller")
     assert broken_by(step, GOOD, GOOD) is None
-    found = broken_by(step, GOOD, BAD[name])
-    assert found is not None
-    assert found.name == name
+    assert broken_by(step, GOOD, BAD[name]).name == name
+    by_user = broken_by(step._replace(actor="kubectl"), GOOD, BAD[name])
+    assert (by_user is None) == (name in SCOPES)

@@ -59,20 +59,10 @@ def set_service_account(lookup: Lookup, pod: Pod) -> Pod:
     default = lookup.get(ServiceAccount, pod.namespace, "default")
     if default is None:
         return pod
-    name = spec.service_account_name or spec.service_account or "default"
+    name = name_account(pod)
     account = lookup.get(ServiceAccount, pod.namespace, name)
     if account is None:
-        reason = (
-            f'error looking up service account {pod.namespace}/{name}: serviceaccount "{name}" not'
-            " found"
-        )
-        # A real server has not generated the name yet, so all attempts share one event.
-        raise ForbiddenError.of(
-            Pod,
-            pod.metadata.generate_name or pod.name,
-            reason,
-            Culprit(pod, "spec.serviceAccountName", "spec.serviceAccount"),
-        )
+        raise build_account_error(pod)
     spec = spec.evolve(service_account_name=name, service_account=name)
     if account.image_pull_secrets and not spec.image_pull_secrets:
         spec = spec.evolve(image_pull_secrets=account.image_pull_secrets)
@@ -80,6 +70,27 @@ def set_service_account(lookup: Lookup, pod: Pod) -> Pod:
     settings = (spec.automount_service_account_token, account.automount_service_account_token)
     mounts_token = next((setting for setting in settings if setting is not None), True)
     return pod.evolve(spec=_mount_token(spec, pod.metadata.uid) if mounts_token else spec)
+
+
+def name_account(pod: Pod) -> str:
+    """Return the name of a Pod's service account. `serviceAccount` is the field's older name."""
+    return pod.spec.service_account_name or pod.spec.service_account or "default"
+
+
+def describe_missing_account(namespace: str, name: str) -> str:
+    """Return the reason with which a Pod is refused."""
+    return f'error looking up service account {namespace}/{name}: serviceaccount "{name}" not found'
+
+
+def build_account_error(pod: Pod) -> ForbiddenError:
+    """Return the refusal of a Pod whose service account does not exist."""
+    # A real server has not generated the name yet, so all attempts share one event.
+    return ForbiddenError.of(
+        Pod,
+        pod.metadata.generate_name or pod.name,
+        describe_missing_account(pod.namespace, name_account(pod)),
+        Culprit(pod, "spec.serviceAccountName", "spec.serviceAccount"),
+    )
 
 
 def _mount_token(spec: PodSpec, uid: str) -> PodSpec:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from k8sedu.kube.apiserver.admission_plugins.pods import DEFAULT_TOLERATION_S
+from k8sedu.kube.views.cluster.accounts import describe_assumed_accounts
 from k8sedu.kube.views.cluster.beats import kind_of
 from k8sedu.kube.views.cluster.captions import sentence
 from k8sedu.kube.views.cluster.decisions.recorded import describe_decision, read_decisions
@@ -154,6 +155,19 @@ def describe_events(events: Iterable[Event]) -> list[Entry]:
             Entry(step.time_us, say(*forms, name=name, reason=reason, message=message.strip()))
         )
     return entries
+
+
+def describe_assumptions(past: Past, pods: Iterable[str]) -> list[Entry]:
+    """Return what the run has assumed in order to admit these Pods."""
+    states = [read_state(past.now, pod) for pod in pods]
+    assumption = describe_assumed_accounts(past.frame, states)
+    if assumption is None:
+        return []
+    forms = (
+        "{x} outside your manifests. A real cluster refuses a Pod whose account is missing.",
+        "{x}于你的清单之外。真实的集群会拒绝账号不存在的 Pod。",
+    )
+    return [Entry(past.time_us, say(*forms, x=assumption))]
 
 
 def describe_unbound_claim(past: Past, name: str) -> list[Entry]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from k8sedu.kube.views.explaining.entries import (
     UNREACHABLE,
+    describe_assumptions,
     describe_chain,
     describe_events,
     describe_history,
@@ -43,7 +44,7 @@ def explain_pod(past: Past, name: str) -> Answer:
     ]
     history = describe_history(past, [*others, *reports[-2:], *_list_refusals(past, name)[-1:]])
     history += map(describe_line, _list_image_lines(past, name, past.now))
-    return Answer(describe_pod(past, name), causes, history)
+    return Answer(describe_pod(past, name), causes + describe_assumptions(past, [name]), history)
 
 
 def describe_pod(past: Past, name: str) -> Words:

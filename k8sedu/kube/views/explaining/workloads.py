@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from k8sedu.kube.apiserver.admission_plugins.pods import describe_missing_account
 from k8sedu.kube.sim.frame_groups import GROUPS
 from k8sedu.kube.views.cluster.decisions.recorded import describe_decision
 from k8sedu.kube.views.explaining.causes import list_spec_changes
 from k8sedu.kube.views.explaining.entries import (
+    describe_assumptions,
     describe_chain,
     describe_events,
     describe_history,
@@ -16,7 +18,7 @@ from k8sedu.kube.views.explaining.entries import (
     title_object,
     write_state,
 )
-from k8sedu.kube.views.explaining.past import MANAGER, Past, read_state
+from k8sedu.kube.views.explaining.past import MANAGER, Event, Past, read_state
 from k8sedu.kube.views.explaining.pods import describe_pod, is_troubled, list_troubles
 from k8sedu.kube.views.looks import FAILED, pod_state
 from k8sedu.language import Words, plural, say
@@ -58,7 +60,7 @@ def explain_workload(past: Past, name: str) -> Answer:
     facts = list(_list_facts(past, state, owners, pods))
     return Answer(
         write_state(title_object(name), *facts),
-        causes + problems + explain_decision(past, name),
+        causes + problems + explain_decision(past, name) + describe_assumptions(past, pods),
         history,
         targets=pods,
     )
@@ -141,7 +143,8 @@ def _explain_missing_pods(past: Past, owners: list[str], pods: list[str]) -> lis
             # A later creation shows that a refusal is over.
             creations = [step for name in (owner, *pods) for step in past.list_life(name)[:1]]
             since = max(creations, default=past.steps[0])
-            entries += describe_events(past.list_events(owner, "FailedCreate", since=since)[-1:])
+            refusals = past.list_events(owner, "FailedCreate", since=since)[-1:]
+            entries += _explain_missing_account(past, refusals) + describe_events(refusals)
     is_observed = workload.get("generation") == workload.get("observed")
     if not is_observed or sum(pod.counts for pod in states) != workload.get("replicas"):
         outages = [*past.list_outages(MANAGER), *past.list_api_outages()]
@@ -154,6 +157,17 @@ def _explain_missing_pods(past: Past, owners: list[str], pods: list[str]) -> lis
         ]
         entries += describe_chain(past, *outages, *losses[-1:])
     return entries
+
+
+def _explain_missing_account(past: Past, refusals: list[Event]) -> list[Entry]:
+    """Return the deletion of the ServiceAccount for which a Pod was refused, if that is why."""
+    for step in reversed(past.list_steps("delete")):
+        kind, _, key = step.detail.object.partition("/")
+        if kind == "ServiceAccount":
+            reason = describe_missing_account(*key.split("/"))
+            if any(reason in refusal.message for refusal in refusals):
+                return describe_chain(past, step)
+    return []
 
 
 def explain_autoscaler(past: Past, name: str) -> Answer:

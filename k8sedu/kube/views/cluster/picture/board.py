@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from k8sedu.kube.views.cluster.accounts import describe_assumed_accounts
 from k8sedu.kube.views.cluster.decisions.recorded import name_owner
 from k8sedu.kube.views.cluster.names import label_image, label_object
 from k8sedu.kube.views.cluster.picture import heads
@@ -107,6 +108,8 @@ class Workload(NamedTuple):
     rows: tuple[Row, ...] = ()
     band: Band | None = None
     autoscaler: Band | None = None
+    assumption: Words | None = None
+    """What the run has assumed in order to admit its Pods."""
 
 
 class Board:
@@ -147,9 +150,11 @@ class Board:
         scaler = self._autoscalers.get(name)
         autoscaler = heads.read_autoscaler(self.frame, self.decisions, scaler) if scaler else None
         claims = tuple(self._claims.get(name, ()))
+        all_pods = (pod for member in members for pod in self._pods.get(member, {}).values())
+        assumption = describe_assumed_accounts(self.frame, all_pods)
         if kind_of_owner(name) not in PARENTS:
             row = self._read_row(name, name)._replace(claims=claims)
-            return Workload(name, row, autoscaler=autoscaler)
+            return Workload(name, row, autoscaler=autoscaler, assumption=assumption)
         # Creation order keeps the rows in place when a rollback renumbers the revisions.
         rows = [self._read_row(member, name) for member in members if member != name]
         for position, row in enumerate(rows):
@@ -161,7 +166,7 @@ class Board:
         counted = [pod for pod in pods if pod["counts"]]
         band = heads.read_band(self.frame, self.decisions, name, counted)
         merged = self._merge_rows(name, rows, len(counted))._replace(claims=claims)
-        return Workload(name, merged, tuple(rows), band, autoscaler)
+        return Workload(name, merged, tuple(rows), band, autoscaler, assumption)
 
     def _read_row(self, name: str, workload: str) -> Row:
         state = self._states.get(name, read_owner(self.frame, name))

@@ -92,6 +92,11 @@ def describe_row(row: Row, room: Room, layout: Arrangement) -> Iterator[StateRow
     yield from map(_describe_claim, row.claims)
 
 
+def describe_assumption(row: Row, assumption: Words) -> StateRow:
+    """Return the row with what the run has assumed for a workload."""
+    return StateRow(say("Pods of {x}", "{x} 的 Pod", x=row.title), (Fact(assumption),), "reasons")
+
+
 @lru_cache(maxsize=2_048)
 def _describe_pod(pod: Pod) -> StateRow:
     facts = [Fact(LOOKS[pod.state].words), Fact(_name_place(pod.node), "nodes")]

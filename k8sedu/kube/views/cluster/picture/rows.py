@@ -133,17 +133,27 @@ def wrap_lines(text: Words, width: float, count: int) -> list[Words]:
 
 
 @lru_cache(maxsize=256)
-def draw_problem(name: str, text: Words, x: float, y: float, width: float, lines: int) -> Shape:  # noqa: PLR0917 (a cache key)
-    """Draw a problem across all columns."""
+def draw_problem(  # noqa: PLR0917 (a cache key)
+    name: str,
+    text: Words,
+    x: float,
+    y: float,
+    width: float,
+    lines: int,
+    *,
+    is_assumption: bool = False,
+) -> Shape:
+    """Draw a problem, or an assumption of the run, across all columns."""
+    color, icon = ("orange", "question") if is_assumption else ("vermillion", "alert")
     shape_id = f"problem/{identify_owner(name)}"
     texts = wrap_lines(text, width - 30, lines)
     shapes: list[Shape] = [
-        Rect(f"{shape_id}/box", 0, 0, width, len(texts) * LINE, r=4, fill="wash:vermillion"),
-        Icon(f"{shape_id}/icon", 12, LINE / 2, "alert", size=12, fill="vermillion"),
+        Rect(f"{shape_id}/box", 0, 0, width, len(texts) * LINE, r=4, fill=f"wash:{color}"),
+        Icon(f"{shape_id}/icon", 12, LINE / 2, icon, size=12, fill=color),
     ]
     for number, line in enumerate(texts):
         line_y = (number + 0.5) * LINE
-        shapes.append(body_text(f"{shape_id}/{number}", 24, line_y, line, fill="text:vermillion"))
+        shapes.append(body_text(f"{shape_id}/{number}", 24, line_y, line, fill=f"text:{color}"))
     return Group(shape_id, x, y, tuple(shapes), layer=2, label=text)
 
 

@@ -58,6 +58,15 @@ class Action(NamedTuple):
         return cls(actors[0] if actors else "", owner, parts, client)
 
 
+def _choose_assumptions(board: Board, layout: Arrangement) -> set[str]:
+    """Return the workloads whose assumption has room, which problems get first."""
+    shown = [workload for workload in board.workloads if workload.name in layout.rooms]
+    healthy = [workload for workload in shown if workload.merged.problem is None]
+    free_lines = max(0, layout.problem_count - (len(shown) - len(healthy)))
+    names = [workload.name for workload in healthy if workload.assumption]
+    return set(names[:free_lines])
+
+
 class Drawing:
     """The shapes and the description of one board, from top to bottom."""
 
@@ -75,6 +84,7 @@ class Drawing:
         self._y = 1.0
         self._column_by_node = {node: column for column in layout.columns for node in column.nodes}
         self._problems_left = layout.problem_count
+        self._assuming = _choose_assumptions(board, layout)
         frame = board.frame
         if layout.has_plane:
             self.shapes += draw_control_plane(frame, self._width, action.actor, action.client)
@@ -99,6 +109,7 @@ class Drawing:
         for workload in shown:
             is_leading = workload.name == leading
             self._draw_workload(workload, link_top if is_leading else self._draw_bands(workload))
+            self._draw_assumption(workload)
         if len(shown) < len(self._board.workloads):
             self._draw_folded_row()
         self._y = max(self._y, top + layout.header_height + (0 if shown else BAND))
@@ -177,14 +188,32 @@ class Drawing:
         if not row.is_idle:
             self._draw_cells(row, room, box.y + head_box.h * layout.is_stacked, box.y + height)
         self._y += height + GAP
-        if row.problem is not None and self._problems_left:
-            self._problems_left -= 1
-            lines = len(rows.wrap_lines(row.problem.text, box.w - 30, layout.problem_lines))
-            self.shapes.append(
-                rows.draw_problem(row.name, row.problem.text, box.x, self._y - 1, box.w, lines)
-            )
-            self._y += lines * LINE + GAP
+        if row.problem is not None:
+            self._draw_remark(row.name, row.problem.text, box)
         self.description += description.describe_row(row, room, layout)
+
+    def _draw_assumption(self, workload: Workload) -> None:
+        if workload.assumption is None:
+            return
+        if workload.name in self._assuming:
+            box = Box(1, self._y, self._width - 2, LINE)
+            self._draw_remark(workload.name, workload.assumption, box, is_assumption=True)
+        self.description.append(
+            description.describe_assumption(workload.merged, workload.assumption)
+        )
+
+    def _draw_remark(
+        self, name: str, text: Words, box: Box, *, is_assumption: bool = False
+    ) -> None:
+        if not self._problems_left:
+            return
+        self._problems_left -= 1
+        lines = len(rows.wrap_lines(text, box.w - 30, self._layout.problem_lines))
+        y = self._y - 1
+        self.shapes.append(
+            rows.draw_problem(name, text, box.x, y, box.w, lines, is_assumption=is_assumption)
+        )
+        self._y += lines * LINE + GAP
 
     def _is_acting(self, row: Row, room: Room) -> bool:
         owner = self._action.owner

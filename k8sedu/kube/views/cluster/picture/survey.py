@@ -14,6 +14,7 @@ from functools import cached_property
 from operator import itemgetter
 from typing import Any, TypeAlias
 
+from k8sedu.kube.views.cluster.accounts import describe_assumed_accounts
 from k8sedu.kube.views.cluster.colors import Colors, Version
 from k8sedu.kube.views.cluster.decisions.recorded import describe_decision, read_decisions
 from k8sedu.kube.views.cluster.names import object_of
@@ -197,6 +198,8 @@ class _Surveyor:
         if is_relabeled or (old is not None and old["owner"] != new["owner"]):
             self._raise("labels")
         self._note_problem(workload, find_pod_problem(key, new, frame.nodes.get(new["node"])))
+        if assumption := describe_assumed_accounts(frame, [new]):
+            self._raise("problem", workload, to=round(widest(assumption)))
 
     def _count_pod(self, pod: Frozen, change: int) -> str:
         owner = find_pod_owner(pod)
