@@ -286,6 +286,8 @@ class Client:
 
     def member_after(self, name: str) -> str:
         """Return the next member to try."""
+        if name not in self.members:  # a script can send a client to a spare
+            return self.members[0]
         return self.members[(self.members.index(name) + 1) % len(self.members)]
 
     # -- leases ------------------------------------------------------------------------------------

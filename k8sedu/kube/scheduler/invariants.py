@@ -40,7 +40,10 @@ def nominated_resources_are_reserved(
         [PodInfo(counted_pod, table.release).requests for counted_pod in (pod, *nominated_pods)]
     )
     names = ", ".join(nominated_pod.key for nominated_pod in nominated_pods)
+    own_requests = PodInfo(pod, table.release).requests
     for name, amount in requests.items():
+        if not own_requests.get(name):
+            continue  # the nominated Pods may lack this resource, but the Pod takes none of it
         free = int(table.allocatable(name)[row]) - int(table.requested(name)[row])
         if amount > free:
             return (

@@ -153,3 +153,10 @@ def test_every_watch_catches_up_after_the_faults(faults, requires_leader, reques
     run = etcd.simulate(script, clients=clients, seed=seed, duration="22s")
     newest = max(node.revision for node in run[-1].frame.nodes.values())
     assert list_revisions(run) == list(range(2, newest + 1))
+
+
+def test_a_watch_leaves_a_spare_that_has_crashed():
+    """A spare is not among the members that the client knows."""
+    script = "at 0 timeout n1; at 1s c1: use n4; c1: watch a; at 2s crash n4"
+    (move,) = etcd.simulate(script, spares=1, duration="7s").where("watch_reconnect")
+    assert (move.detail.left, move.detail.to) == ("n4", "n1")
