@@ -28,7 +28,7 @@ from k8sedu.cli.output import claim, note, outputs
 from k8sedu.language import inflect, plural
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
     from k8sedu.homework.assignment.assignment import Assignment
     from k8sedu.homework.marking.results import Result
@@ -137,7 +137,13 @@ def command(
         homework, _ = load_kept(store, ())
         by_edition = not Path(store.rule.get("source") or "").is_file()
         _write_autograder(
-            output, homework, options["secret"], results, roster, by_edition=by_edition
+            output,
+            homework,
+            options["secret"],
+            results,
+            roster,
+            by_edition=by_edition,
+            refused_files=store.list_refused_files(),
         )
     elif form == "gradescope":
         _write_gradescope_results(output or Path("gradescope"), results)
@@ -263,6 +269,7 @@ def _write_autograder(
     roster: Sequence[Student] = (),
     *,
     by_edition: bool,
+    refused_files: Mapping[str, Sequence[str]] = {},
 ) -> None:
     """Write the archive for Gradescope. With `by_edition`, which is for the course's own
     assignments, it includes all published editions.
@@ -273,7 +280,14 @@ def _write_autograder(
 
     target = claim(output or Path("autograder.zip"), own_files.AUTOGRADER)
     editions = variants.published_editions(assignment) if by_edition else None
-    package = autograder.package(assignment, seeds.read_secret(secret), results, roster, editions)
+    package = autograder.package(
+        assignment,
+        seeds.read_secret(secret),
+        results,
+        roster,
+        editions,
+        refused_files=refused_files,
+    )
     if unknown := requirements.requirements_of(assignment.notebook).unknown:
         note(
             f"the assignment imports {', '.join(unknown)}, which the autograder will not install;"

@@ -78,7 +78,13 @@ def command(
         for result in results:
             claim(output / f"{place_name(result.student)}.html", PAGE)
         pages = feedback.write(
-            assignment, results, output, language=language, reveal=reveal, editions=other_editions
+            assignment,
+            results,
+            output,
+            language=language,
+            reveal=reveal,
+            editions=other_editions,
+            refused_files=store.list_refused_files(),
         )
         page_count = _write_and_count(pages, len(results), "page")
         click.echo(f"{output}: {plural(page_count, 'page')}")

@@ -241,6 +241,7 @@ def _read_download(
         reuse_options,
     )
     from k8sedu.homework.marking import input_files
+    from k8sedu.homework.marking.refusals import Screen
     from k8sedu.homework.record import membership
     from k8sedu.homework.record.facts import Policy
     from k8sedu.homework.submissions import notes, roster
@@ -263,7 +264,7 @@ def _read_download(
     matched = match_download(
         store,
         entries,
-        assignment.name,
+        Screen(assignment, published),
         class_list=class_list,
         former_ids=former_ids,
         notes=download_notes,
@@ -349,12 +350,14 @@ def _record_download(
     from k8sedu.homework.marking.downloads import NO_FOLDER, store_submissions
     from k8sedu.homework.marking.grade import plan_grading
     from k8sedu.homework.marking.input_files import locate_from_results
+    from k8sedu.homework.marking.refusals import Screen
     from k8sedu.homework.marking.unfinished import format_students
     from k8sedu.homework.record import intake, membership, platform_rows
 
     options = download.options
     location = locate_from_results(store, folder) if folder else NO_FOLDER
-    attempts = store_submissions(store, download.assignment, download.submissions, location)
+    screen = Screen(download.assignment, download.published)
+    attempts = store_submissions(store, screen, download.submissions, location)
     # The saved class list may be older than one that `export` has seen since.
     has_new_list = options["students"] != store.class_list
     if has_new_list:
@@ -463,7 +466,8 @@ def _load_assignment(
     owners = (
         roster.list_owners(entries) if source else editions.owners_of_one_assignment(entries, store)
     )
-    owners = owners or _list_recorded_owners(store)
+    if not any(owner.assignment for owner in owners):  # the folder may have only a wrong file
+        owners = _list_recorded_owners(store) or owners
     assignment = editions.find(store, source, owners, notebooks)
     ignored = None if source else editions.find_ignored_notebook(assignment)
     # A file that the instructor names grades everyone.

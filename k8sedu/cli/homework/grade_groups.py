@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.cli.output import note
+from k8sedu.homework.marking.refusals import Screen
 from k8sedu.homework.marking.unfinished import format_students
 from k8sedu.homework.record import membership
 from k8sedu.homework.record.membership import FormerIds, Groups
@@ -41,7 +42,7 @@ class Matched(NamedTuple):
 def match_download(
     store: Store,
     entries: Sequence[Entry],
-    assignment: str,
+    screen: Screen,
     *,
     class_list: Sequence[Student],
     former_ids: FormerIds,
@@ -69,7 +70,12 @@ def match_download(
     listed_groups = _list_worksheet_groups(class_list, names, groups)
     groups = add_groups(add_groups(groups, collected_groups), listed_groups)
     submissions = list_by_sender(
-        entries, assignment, students, groups, earlier_groups=dict(earlier_groups)
+        entries,
+        screen.assignment.name,
+        students,
+        groups,
+        is_wrong=screen.refuses,
+        earlier_groups=dict(earlier_groups),
     )
     teams = _list_gradescope_groups(submissions, groups)
     groups = add_groups(groups, teams)

@@ -173,6 +173,7 @@ def _find_timed_notebook(facts: Facts, student: str, download: Sequence[Attempt]
     counts.
     """
     attempts = [attempt for attempt in download if student in facts.recipients_of(attempt)]
+    attempts = [attempt for attempt in attempts if not attempt.problem] or attempts
     attempt = attempts[0] if len(attempts) == 1 else choose_attempt(facts, student)
     return attempt.digest if attempt else ""
 

@@ -148,7 +148,7 @@ def _compare_downloads(facts: Facts, student: str, digests: Collection[str], now
     rivals = [
         other
         for other in facts.attempts_of(student)
-        if other.folder != counted.folder and not other.fault
+        if other.folder != counted.folder and not other.problem
     ]
     return UNORDERED if any(None in (other.time, counted.time) for other in rivals) else ""
 

@@ -33,6 +33,8 @@ from k8sedu.homework.assignment.notebook import (
     Cell,
     Notebook,
     NotebookError,
+    checksum,
+    metadata_of,
     remove_region,
 )
 from k8sedu.homework.assignment.pinned_defaults import flag_other_defaults
@@ -62,6 +64,7 @@ Most of these cells are experiments, and some never end.
 
 USES_MODELS = re.compile(r"^[^#\n]*\bk8sedu\b", re.MULTILINE)
 """Matches a line that mentions k8sedu outside a comment."""
+BEGINS_LESSON = re.compile(r"^lessons\.begin\(", re.MULTILINE)
 
 
 class Prepared(NamedTuple):
@@ -371,23 +374,7 @@ def require_same_assignment(assignment: Assignment, submitted: Notebook) -> None
     assignment_name = str(submitted.homework.get("name") or "")
     if assignment_name == assignment.name:
         return
-    fixed_cells = [
-        cell
-        for cell in assignment.notebook.cells
-        if cell.is_test or (cell.kind != "code" and not cell.solution)
-    ]
-    released_texts = {remove_region(cell.source, HIDDEN).strip() for cell in fixed_cells}
-    # If the metadata names another assignment, a matching function name is not evidence enough.
-    required_names = (
-        set()
-        if assignment_name
-        else {name for split in assignment.splits.values() for name in split.answers}
-    )
-    if any(
-        cell.source.strip() in released_texts
-        or names_of(runnable(cell.source)).gives & required_names
-        for cell in submitted.cells
-    ):
+    if _has_traces_of(assignment, submitted):
         return
     problem = (
         f"belongs to the assignment {assignment_name[:60]!r}"
@@ -397,6 +384,57 @@ def require_same_assignment(assignment: Assignment, submitted: Notebook) -> None
     raise NotebookError(
         f"{submitted.name} {problem}, expected the student's notebook for {assignment.name!r}"
     )
+
+
+def _has_traces_of(assignment: Assignment, submitted: Notebook) -> bool:
+    """Return True if a notebook has enough of an assignment that its metadata does not name."""
+    # A cell with only hidden checks is released empty, and every new notebook has an empty cell.
+    texts = {cell.source.strip() for cell in submitted.cells} - {""}
+    shared_cells = [
+        cell
+        for cell in assignment.notebook.cells
+        if cell.is_test or (cell.kind != "code" and not cell.solution)
+        if remove_region(cell.source, HIDDEN).strip() in texts
+    ]
+    if any(cell.is_test for cell in shared_cells):
+        return True
+    required_names = {name for split in assignment.splits.values() for name in split.answers}
+    has_name = any(
+        names_of(runnable(cell.source)).gives & required_names for cell in submitted.cells
+    )
+    if submitted.homework.get("name"):
+        # Two assignments may have the same introduction, or the same name for an answer.
+        return bool(shared_cells) and has_name
+    # A lesson defines many names, such as `run`, that an assignment may ask for.
+    return bool(shared_cells) or (has_name and not is_teaching_material(submitted))
+
+
+def is_teaching_material(notebook: Notebook) -> bool:
+    """Return True if a notebook begins a lesson, or has the slides of a lecture."""
+    for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True):
+        match raw:
+            case {"metadata": {"slideshow": {"slide_type": "slide"}}}:
+                return True
+        if BEGINS_LESSON.search(cell.source):
+            return True
+    return False
+
+
+def has_released_answers(notebook: Notebook) -> bool:
+    """Return True if no answer cell has changed since the release, according to its checksum."""
+    return all(
+        metadata_of(raw).get("checksum") == checksum(cell)
+        for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True)
+        if cell.solution
+    )
+
+
+def is_unanswered(assignment: Assignment, submitted: Notebook) -> bool:
+    """Return True if the student has written neither code nor an answer anywhere."""
+    if not has_released_answers(submitted):
+        return False
+    prepared = prepare(assignment, submitted, is_lenient=True)
+    return not (prepared.code or prepared.manual)
 
 
 def has_same_visible_checks(assignment: Assignment, submitted: Notebook) -> bool:

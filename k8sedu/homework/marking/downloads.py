@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from contextlib import suppress
+from datetime import datetime
 from pathlib import Path
 
 from k8sedu.errors import K8sEduError
@@ -14,6 +15,7 @@ from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.marking.editions import load_kept
 from k8sedu.homework.marking.input_files import resolve_from_results
 from k8sedu.homework.marking.marking import Settings, Task
+from k8sedu.homework.marking.refusals import Screen
 from k8sedu.homework.record.facts import Attempt
 from k8sedu.homework.record.intake import list_senders_attempts
 from k8sedu.homework.record.membership import list_possible_senders
@@ -74,23 +76,24 @@ def _list_added_files(assignment: Assignment, submission: Submission) -> dict[st
 
 
 def store_submissions(
-    store: Store, assignment: Assignment, submissions: Iterable[Submission], folder: str
+    store: Store, screen: Screen, submissions: Iterable[Submission], folder: str
 ) -> list[Attempt]:
-    """Store the bytes of the submissions, and return one attempt for each sender."""
-    attempts: dict[Origin, Attempt] = {}
+    """Store the bytes of the submissions, and return one attempt for each sender and time."""
+    attempts: dict[tuple[Origin, datetime | None], Attempt] = {}
     for submission in submissions:
         origin = submission.sent_by
-        if kind_of(submission.fault) is Kind.NOT_SUBMITTED or origin in attempts:
+        upload = (origin, submission.submitted)
+        if kind_of(submission.fault) is Kind.NOT_SUBMITTED or upload in attempts:
             continue
-        task = task_of(assignment, submission, Settings())
+        task = task_of(screen.assignment, submission, Settings())
         digest = store.add_file(task.content or b"")
         submission_time = moment_of(task.submitted) if task.submitted else None
-        attempts[origin] = Attempt(
+        attempts[upload] = Attempt(
             student=submission.sender or submission.student,
             origin=origin,
             digest=digest,
             fault=as_remark(task.fault),
-            damage=_describe_damage(task),
+            damage="" if task.content is None else screen.find_refusal(task.content, task.file),
             submitted=submission_time,
             folder=folder,
             file=task.file,
@@ -99,16 +102,6 @@ def store_submissions(
             remarks=tuple(map(as_remark, task.remarks)),
         )
     return list(attempts.values())
-
-
-def _describe_damage(task: Task) -> str:
-    if task.content is None or any(task.owner):  # a notebook with an owner has been read already
-        return ""
-    try:
-        nb.parse(task.content, name=task.file)
-    except NotebookError as error:
-        return str(error)
-    return ""
 
 
 def find_ungraded_notebooks(store: Store) -> dict[str, Path]:

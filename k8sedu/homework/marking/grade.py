@@ -22,6 +22,7 @@ from k8sedu.homework.marking.downloads import NO_FOLDER, store_submissions, task
 from k8sedu.homework.marking.marking import Settings, Task, assembled
 from k8sedu.homework.marking.own_edition import Editions
 from k8sedu.homework.marking.parameters import restore_released_parameters
+from k8sedu.homework.marking.refusals import Screen, update_refusals
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.marking.workers import grade_once_per_group
 from k8sedu.homework.record import intake
@@ -113,7 +114,7 @@ def grade(
             stored_penalties=(),
         )
         editions.save_copy(store, assignment)
-        attempts = store_submissions(store, assignment, submissions, NO_FOLDER)
+        attempts = store_submissions(store, Screen(assignment, published), submissions, NO_FOLDER)
         intake.record_download(facts, policy, NO_FOLDER, attempts, store.now)
         selection = again or (RegradeSelection() if regrade else None)
         plan = plan_grading(store, assignment, settings, published, selection)
@@ -132,6 +133,7 @@ def plan_grading(
 ) -> Plan:
     """Decide whose checks have to run, and record that. Call this inside a transaction."""
     facts = store.facts
+    update_refusals(store, Screen(assignment, published))
     tasks = []
     for student in facts.policy.students:
         if task := _load_task(store, assignment, settings, student):

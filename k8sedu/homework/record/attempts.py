@@ -1,4 +1,7 @@
-"""Choose the submission that counts, and work out how late it is."""
+"""Choose the submission that counts, and work out how late it is.
+
+A file that the grader refuses never displaces work, and never gives its time to earlier work.
+"""
 
 from __future__ import annotations
 
@@ -6,8 +9,8 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from k8sedu.homework.marking.late import LatePolicy
-from k8sedu.homework.record.facts import Attempt, Decision, Facts, Matter
-from k8sedu.homework.record.moments import is_same_moment
+from k8sedu.homework.record.facts import Attempt, Decision, Facts, Matter, Verdict
+from k8sedu.homework.record.moments import Moment, is_same_in_zone, is_same_moment
 
 
 def list_personal_decisions(facts: Facts, student: str, matter: Matter) -> list[Decision]:
@@ -19,7 +22,8 @@ def list_personal_decisions(facts: Facts, student: str, matter: Matter) -> list[
     ]
 
 
-def _list_standing_attempts(facts: Facts, student: str) -> list[Attempt]:
+def list_standing_attempts(facts: Facts, student: str) -> list[Attempt]:
+    """Return the attempts that nobody has withdrawn."""
     return [
         attempt for attempt in facts.attempts_of(student) if attempt.id not in facts.withdrawals
     ]
@@ -30,23 +34,65 @@ def choose_attempt(facts: Facts, student: str) -> Attempt | None:
     return _find_latest(facts, list_candidates(facts, student))
 
 
+def find_latest_attempt(facts: Facts, student: str) -> Attempt | None:
+    """Return the last file that a student has sent, even if it does not count."""
+    return _find_latest(facts, list_standing_attempts(facts, student))
+
+
 def list_candidates(facts: Facts, student: str) -> list[Attempt]:
     """Return the attempts of which the latest counts."""
-    attempts = _list_standing_attempts(facts, student)
-    # A photo, or a download of another assignment, must not displace a student's work.
-    attempts = [attempt for attempt in attempts if not attempt.problem] or attempts
+    attempts = list_standing_attempts(facts, student)
+    return [attempt for attempt in attempts if not find_refusal(facts, attempt)] or attempts
+
+
+def find_refusal(facts: Facts, attempt: Attempt) -> str:
+    """Return why an attempt must not displace work, or an empty string if it is work itself."""
+    return attempt.problem or _read_refusal(facts, attempt) or _compare_assignments(facts, attempt)
+
+
+def _read_refusal(facts: Facts, attempt: Attempt) -> str:
+    """Return the refusal in a verdict. Up to 0.8.0, a readable file had it only there."""
+    for verdict in reversed(facts.select(Verdict, *facts.recipients_of(attempt))):
+        if verdict.result.submission == attempt.digest:
+            return "; ".join(verdict.result.notes) if verdict.result.status == "refused" else ""
+    return ""
+
+
+def _compare_assignments(facts: Facts, attempt: Attempt) -> str:
+    """Refuse another assignment's notebook if the student has sent one for this assignment. The
+    name alone is not enough, because the instructor may have renamed the assignment.
+    """
     name = facts.policy.assignment
-    if any(attempt.owner.assignment == name for attempt in attempts):
-        attempts = [attempt for attempt in attempts if attempt.owner.assignment in ("", name)]
-    return attempts
+    if attempt.owner.assignment in ("", name):
+        return ""
+    for student in facts.recipients_of(attempt):
+        for other in list_standing_attempts(facts, student):
+            if other.owner.assignment == name and not other.problem:
+                return f"{attempt.file} belongs to the assignment {attempt.owner.assignment[:60]!r}"
+    return ""
 
 
 def find_unusable_resubmission(facts: Facts, student: str) -> Attempt | None:
     """Return the latest attempt if an earlier one counts only because it cannot be graded."""
-    latest = _find_latest(facts, _list_standing_attempts(facts, student))
-    if latest and latest.problem and latest is not choose_attempt(facts, student):
+    latest = find_latest_attempt(facts, student)
+    if latest and find_refusal(facts, latest) and latest is not choose_attempt(facts, student):
         return latest
     return None
+
+
+def list_refused_files(facts: Facts, student: str) -> list[str]:
+    """Return the digests of a student's refused files, even withdrawn ones. A platform may still
+    show one of them as the submission.
+    """
+    attempts = facts.attempts_of(student)
+    return [attempt.digest for attempt in attempts if find_refusal(facts, attempt)]
+
+
+def _is_later_refusal(facts: Facts, other: Attempt, attempt: Attempt) -> bool:
+    """Return True if a refused file was recorded after an attempt. One that was recorded before it
+    may be the original of a notebook that a grader has repaired, which keeps its time.
+    """
+    return other.id > attempt.id and bool(find_refusal(facts, other))
 
 
 def _find_latest(facts: Facts, attempts: Sequence[Attempt]) -> Attempt | None:
@@ -77,9 +123,21 @@ def find_time_decision(facts: Facts, student: str, attempt: Attempt) -> Decision
         versions.add("")  # the time was given before the notebook arrived
     for digests in ({attempt.digest}, versions):
         for decision in reversed(decisions):
-            if decision.basis.notebook in digests:
+            if decision.basis.notebook in digests and not _is_for_later_refusal(
+                facts, student, decision, attempt
+            ):
                 return decision
     return None
+
+
+def _is_for_later_refusal(facts: Facts, student: str, decision: Decision, attempt: Attempt) -> bool:
+    """Return True if a grader has given this time to a refused file that followed the attempt."""
+    return any(
+        other.digest == decision.basis.notebook != attempt.digest
+        and other.id < decision.number
+        and _is_later_refusal(facts, other, attempt)
+        for other in facts.attempts_of(student)
+    )
 
 
 def find_submission_time(facts: Facts, student: str, attempt: Attempt | None) -> datetime | None:
@@ -90,9 +148,21 @@ def find_submission_time(facts: Facts, student: str, attempt: Attempt | None) ->
     moment = attempt.submitted
     if not attempt.fault:
         decision = find_time_decision(facts, student, attempt)
-        platform_time = attempt.time or rule.listed_submission_times.get(student)
+        platform_time = attempt.time or _find_listed_time(facts, student, attempt)
         moment = decision.date if decision else platform_time
     return moment.in_zone(rule.zone) if moment else None
+
+
+def _find_listed_time(facts: Facts, student: str, attempt: Attempt) -> Moment | None:
+    """Return the time in the class list, unless it is that of a later file that was refused."""
+    rule = facts.policy.late_rule
+    time = rule.listed_submission_times.get(student)
+    for other in facts.attempts_of(student):
+        if is_same_in_zone(other.time, time, rule.zone) and _is_later_refusal(
+            facts, other, attempt
+        ):
+            return None
+    return time
 
 
 def late_policy_for(facts: Facts, student: str) -> LatePolicy:

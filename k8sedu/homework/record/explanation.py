@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from k8sedu.homework.marking.results import QuestionResult, Result
-from k8sedu.homework.record.attempts import find_time_decision
+from k8sedu.homework.record.attempts import find_refusal, find_time_decision
 from k8sedu.homework.record.facts import WHOLE_CLASS, Attempt, Decision, Fact, Facts, Matter
 from k8sedu.homework.record.grades import Grade, Review, is_accepted
 from k8sedu.homework.record.moments import Moment
@@ -181,8 +181,8 @@ def describe_attempt(facts: Facts, attempt: Attempt) -> str:
         parts.append(f"from {conjunction.join(origin.students)}")
     if attempt.time:
         parts.append(f"at {_format_moment(attempt.time)}")
-    if attempt.problem:
-        parts.append(f"({attempt.problem})")
+    if refusal := find_refusal(facts, attempt):
+        parts.append(f"({refusal})")
     return one_line(" ".join(parts))
 
 

@@ -115,7 +115,7 @@ class Attempt(Fact):
     fault: Remark = NO_FAULT
     """Why there is no notebook."""
     damage: str = ""
-    """Why the file is not a readable notebook."""
+    """Why the file is not work on this assignment (`marking.refusals`)."""
     submitted: Moment | None = None
     listed_time: Moment | None = field(default=None, compare=False)
     """The submission time from the class list that came with this attempt, as in Moodle."""

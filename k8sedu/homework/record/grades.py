@@ -43,9 +43,13 @@ from k8sedu.homework.record.facts import (
 from k8sedu.homework.record.verdicts import Checked, look_up_checks
 from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.submissions.roster import DRAFT
-from k8sedu.language import inflect
+from k8sedu.language import Words, inflect
 
 WITHDRAWN = Remark("earlier points or submissions no longer count", Kind.WITHDRAWN)
+EARLIER_WORK = Words(
+    "the last file submitted could not be graded, so this result is for an earlier notebook",
+    "最后提交的文件无法批改，因此这份成绩依据的是之前提交的笔记本",
+)
 
 
 class Review(NamedTuple):
@@ -309,6 +313,9 @@ def _add_submission_details(facts: Facts, result: Result, attempt: Attempt | Non
         )
     elif not result.changes and _has_withdrawals(facts, student):
         result = result._replace(flags=(*result.flags, WITHDRAWN))
+    if attempts.find_unusable_resubmission(facts, student):
+        notes = dict.fromkeys([EARLIER_WORK.in_(result.language), *result.notes])
+        result = result._replace(notes=tuple(notes))
     if student in facts.policy.stored_penalties:
         return result
     policy = attempts.late_policy_for(facts, student)

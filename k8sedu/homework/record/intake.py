@@ -5,7 +5,7 @@ and any number of times. So a notebook is recorded once, and stays when a downlo
 
 An attempt with an empty `folder` was migrated from an earlier release. `submitted` is the time in
 the download, and `listed_time` that in the class list. `fault` says why there is no notebook;
-`problem` also covers an unreadable one.
+`problem` also covers one that the grader refuses.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from k8sedu.homework.record.attempts import choose_attempt
+from k8sedu.homework.record.attempts import find_latest_attempt, find_refusal
 from k8sedu.homework.record.facts import (
     Attempt,
     Facts,
@@ -66,7 +66,8 @@ def _find_listed_attempt(
     zone = facts.policy.late_rule.zone
     if any(is_same_in_zone(recorded.time, time, zone) for recorded in facts.attempts_of(student)):
         return None
-    current_attempt = choose_attempt(facts, student)
+    # The platform lists the time of the last upload, even if that does not count.
+    current_attempt = find_latest_attempt(facts, student)
     attempt = _find_same_attempt(facts, in_download) if in_download else current_attempt
     if attempt is None or attempt.submitted:
         return None
@@ -191,10 +192,11 @@ def _withdraw_moved_files(
         reason = ""
         # A migrated attempt may be from another download, so it stays if its student is listed.
         is_unlisted = listed_ids and recorded.student not in listed_ids
-        if recorded.problem and (recorded.folder or is_unlisted):
+        is_refused = bool(find_refusal(facts, recorded))
+        if is_refused and (recorded.folder or is_unlisted):
             reason = "the file is no longer in its download"
         for copy in copies:
-            if not recorded.problem and _is_moved(facts, recorded, copy):
+            if not is_refused and _is_moved(facts, recorded, copy):
                 reason = f"the notebook now belongs to {copy.student}"
         if reason:
             yield Withdrawal(

@@ -21,6 +21,7 @@ from k8sedu.homework.marking.results import (
     from_json,
 )
 from k8sedu.homework.record import decisions, migration, older_results
+from k8sedu.homework.record.attempts import list_refused_files
 from k8sedu.homework.record.facts import WHOLE_CLASS, Facts, Matter, Total, Verdict
 from k8sedu.homework.record.folder import ResultsFolder
 from k8sedu.homework.record.grades import Grade, derive_grade, derive_grades, mark_of
@@ -71,6 +72,11 @@ class Store(ResultsFolder):
         """Return the result of a student who has been graded."""
         facts = self.facts
         return derive_grade(facts, student).result if facts.select(Verdict, student) else None
+
+    def list_refused_files(self) -> dict[str, list[str]]:
+        """Return student → the digests of the files that the grader has refused."""
+        facts = self.facts
+        return {student: list_refused_files(facts, student) for student in facts.policy.students}
 
     def history(self, student: str) -> tuple[Result, ...]:
         """Return the results that a student had after earlier commands, newest first."""

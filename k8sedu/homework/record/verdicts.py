@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from k8sedu.homework.assignment.notebook import digest_of
 from k8sedu.homework.marking.results import QuestionResult, Result
-from k8sedu.homework.record.attempts import find_unusable_resubmission
+from k8sedu.homework.record.attempts import find_refusal, find_unusable_resubmission
 from k8sedu.homework.record.facts import Attempt, Facts, Verdict
 from k8sedu.homework.remarks import Kind, kind_of
 
@@ -100,9 +100,10 @@ def _explain_missing_run(
     if attempt and kind_of(attempt.fault) is Kind.UNKNOWN_SENDER and student in facts.class_list:
         return "a file could not be matched to the class list"
     if unusable := find_unusable_resubmission(facts, student):
+        refusal = find_refusal(facts, unusable)
         return (
-            f"the later submission #{unusable.id} cannot be graded ({unusable.problem}), so"
-            " an earlier one counts for now"
+            f"the later submission #{unusable.id} cannot be graded ({refusal}), so an earlier one"
+            " counts for now"
         )
     return ""
 

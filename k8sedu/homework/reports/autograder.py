@@ -98,13 +98,16 @@ def package(
     results: Iterable[Result] = (),
     students: Sequence[Student] = (),
     published: Editions | None = None,
+    *,
+    refused_files: Mapping[str, Sequence[str]] = {},
 ) -> bytes:
     """Create the archive to upload, with both scripts at its root, as Gradescope requires.
-    `published` has the editions that students may have received.
+    `published` has the editions that students may have received. `refused_files` has, for each
+    student, the digests of the files that did not displace the graded notebook.
     """
     directory = Directory(students)
     marks = [
-        _build_marks_entry(result, directory)
+        _build_marks_entry(result, directory, refused_files.get(result.student, ()))
         for result in one_result_per_submission(results)
         if result.status != "missing"
     ]
@@ -139,11 +142,18 @@ def one_result_per_submission(results: Iterable[Result]) -> list[Result]:
     return list(by_group.values())
 
 
-def _build_marks_entry(result: Result, directory: Directory) -> dict[str, Any]:
+def _build_marks_entry(
+    result: Result, directory: Directory, refused_files: Sequence[str]
+) -> dict[str, Any]:
     """Return a submission's entry in marks.json."""
     members = result.group or (result.student,)
     names = [name for student in members for name in _list_student_names(student, directory)]
-    return {"notebook": result.submission, "names": names, "result": gradescope(result)}
+    return {
+        "notebook": result.submission,
+        "refused": list(refused_files),
+        "names": names,
+        "result": gradescope(result),
+    }
 
 
 def _list_student_names(student_id: str, directory: Directory) -> list[str]:
@@ -267,10 +277,11 @@ def _expect_nothing_lacking(result: Result) -> None:
 
 
 def find_stored_marks(
-    marks: Iterable[Mapping[str, Any]], notebook: str, senders: Iterable[str]
+    marks: Sequence[Mapping[str, Any]], notebook: str, senders: Iterable[str]
 ) -> Any:
     """Return the existing marks for this notebook. If several students have the same notebook,
-    return the marks of the student who submitted it.
+    return the marks of the student who submitted it. A refused file gets the marks of its sender's
+    graded notebook.
 
     >>> marks = [
     ...     {"notebook": "a1", "names": ["ada"], "result": 38},
@@ -284,8 +295,11 @@ def find_stored_marks(
     (36, None, 38)
     """
     same_notebook = [mark for mark in marks if mark["notebook"] == notebook]
+    same_file = same_notebook + [
+        mark for mark in marks if notebook in mark.get("refused", ()) and mark not in same_notebook
+    ]
     candidate_lists = [
-        [mark for mark in same_notebook if fold_word(name) in mark["names"]] for name in senders
+        [mark for mark in same_file if fold_word(name) in mark["names"]] for name in senders
     ]
     # A submission without a notebook must not get the marks of another student.
     if notebook != nb.digest_of(b""):

@@ -15,6 +15,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from datetime import UTC, datetime, tzinfo
+from functools import partial
 from itertools import count
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -49,6 +50,7 @@ from k8sedu.homework.submissions.students import (
     restore_leading_zeros,
 )
 from k8sedu.homework.submissions.times import UNKNOWN_ZONE, stamp
+from k8sedu.homework.submissions.wrong_files import looks_wrong
 from k8sedu.host.files import write_whole
 from k8sedu.language import plural
 from k8sedu.text.spelling import fold_word
@@ -142,7 +144,9 @@ def collect(
             class_list,
             zone or UNKNOWN_ZONE,
         )
-        all_work = list_by_sender(download_entries, name, class_list, groups) if groups else []
+        all_work = list_by_sender(
+            download_entries, name, class_list, groups, is_wrong=partial(_may_be_wrong, name)
+        )
         all_work = add_platform_times(all_work, class_list, zone or UNKNOWN_ZONE)
         with _create_folder_atomically(output) as staging_folder:
             for subfolder, contents in _arrange_folders(submissions, all_work):
@@ -153,6 +157,11 @@ def collect(
                 folder_notes = _build_notes(contents, groups, zone)
                 notes.write(folder, folder_notes._replace(grouped_at=grouped_at))
     return Collected(name, tuple(submissions))
+
+
+def _may_be_wrong(assignment: str, path: Path) -> bool:
+    """Return True if only the grader can tell whether a notebook is the student's work."""
+    return read_owner(path).assignment != assignment or looks_wrong(path)
 
 
 def _find_unused_path(output: Path) -> Path:
@@ -178,13 +187,18 @@ def _arrange_folders(
     submissions: Sequence[Submission], all_work: Sequence[Submission]
 ) -> Iterator[tuple[Path, Sequence[Submission]]]:
     """Yield the main folder with the submissions that count, and then a subfolder for each notebook
-    that another member of a group has sent.
+    that another member of a group has sent, or that belongs to another attempt and may be wrong.
     """
     yield Path(), submissions
     counted = {submission.student: submission for submission in submissions if submission.path}
     numbers = count(1)
     for work in all_work:
-        if work.path and work.student in counted and work.origin != counted[work.student].sent_by:
+        rival = counted.get(work.student)
+        if (
+            work.path
+            and rival
+            and (work.sent_by, work.submitted) != (rival.sent_by, rival.submitted)
+        ):
             yield Path(notes.SUPERSEDED, str(next(numbers))), [work]
 
 

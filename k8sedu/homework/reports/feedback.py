@@ -123,7 +123,12 @@ STYLE = Path(__file__).with_suffix(".css").read_text(encoding="utf-8")
 
 
 def page(
-    assignment: Assignment, result: Result, *, language: str | None = None, reveal: bool = False
+    assignment: Assignment,
+    result: Result,
+    *,
+    language: str | None = None,
+    reveal: bool = False,
+    refused_files: Sequence[str] = (),
 ) -> str:
     """Return the feedback for one student as an HTML page. If `reveal` is set, hidden checks are
     shown like visible ones, and written answers with their rubrics.
@@ -144,7 +149,7 @@ def page(
         body = _render_overview(questions, question_results, lang) + sections
     else:
         body = f"<p>{escape(WORDS[result.status].in_(lang))}</p>"
-    label = label_tag(assignment.notebook, result)
+    label = label_tag(assignment.notebook, result, refused_files)
     header = _render_header(title, assignment, result, lang)
     return (
         f'<!doctype html>\n<html lang="{lang}"><head><meta charset="utf-8"><meta name="viewport"'
@@ -554,6 +559,7 @@ def write(
     language: str | None = None,
     reveal: bool = False,
     editions: Mapping[str, Assignment] = {},
+    refused_files: Mapping[str, Sequence[str]] = {},
 ) -> Iterator[Path]:
     """Write the pages to `FOLDER/STUDENT.html`, and yield each one. The pages of a class are
     written on all processors. `editions` has the other editions by which students were graded.
@@ -561,23 +567,29 @@ def write(
     folder.mkdir(parents=True, exist_ok=True)
     all_results = list(results)
     contents = [editions.get(result.edition, assignment).notebook.content for result in all_results]
+    digests = [refused_files.get(result.student, ()) for result in all_results]
     task = partial(
         _write_page, f"{assignment.name}.ipynb", folder, language=language, reveal=reveal
     )
     if len(all_results) < MIN_PAGES_FOR_POOL:
-        yield from map(task, contents, all_results)
+        yield from map(task, contents, all_results, digests)
         return
     import_models(assignment.notebook.content, f"{assignment.name}.ipynb")
     with pool(min(processors(), len(all_results)), fork=True) as processes:
-        yield from processes.map(task, contents, all_results)
+        yield from processes.map(task, contents, all_results, digests)
 
 
 def _write_page(
-    name: str, folder: Path, content: bytes, result: Result, *, language: str | None, reveal: bool
+    name: str,
+    folder: Path,
+    content: bytes,
+    result: Result,
+    refused_files: Sequence[str],
+    **options: Any,
 ) -> Path:
     """Write one page. This can run in any process."""
     path = folder / f"{place_name(result.student)}.html"
     with short_lived():
-        text = page(assembled(content, name), result, language=language, reveal=reveal)
+        text = page(assembled(content, name), result, refused_files=refused_files, **options)
     write_whole(path, text)
     return path

@@ -30,6 +30,8 @@ class Label(NamedTuple):
     """The files that came with the assignment, which the digest leaves out."""
     submitted: str
     group: Sequence[str]
+    refused_files: Sequence[str] = ()
+    """The digests of the files that did not displace the notebook."""
 
     def describes(self, folder: Path, submitted: datetime | None) -> bool:
         """Return True if the graded submission is the one in this folder, from this time."""
@@ -41,15 +43,15 @@ class Label(NamedTuple):
                 content = companion_files.read(
                     path, others=companion_files.find_added_files(path.parent, self.given_files)
                 )
-                if nb.digest_of(content) == self.digest:
+                if nb.digest_of(content) in (self.digest, *self.refused_files):
                     return True
         return False
 
 
-def label_tag(assignment: nb.Notebook, result: Result) -> str:
+def label_tag(assignment: nb.Notebook, result: Result, refused_files: Sequence[str] = ()) -> str:
     """Return the HTML tag that labels the page of a result."""
     given_files = sorted(companion_files.files_of(assignment))
-    label = Label(result.submission, given_files, result.submitted, result.group)
+    label = Label(result.submission, given_files, result.submitted, result.group, refused_files)
     return _TAG.format(escape(json.dumps(label._asdict())))
 
 

@@ -104,7 +104,7 @@ def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
                 for entry in read_entry(path, submitter, zone)
             ]
     all_entries = _separate_changed_copies(all_entries)
-    if download_notes.origins:
+    if (folder / notes.FILE).is_file():  # `collect` has made this folder
         for path in sorted((folder / notes.SUPERSEDED).glob(f"*/{notes.FILE}")):
             all_entries += entries(path.parent, zone=zone)
     return _drop_receipts(all_entries)

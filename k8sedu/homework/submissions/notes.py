@@ -20,8 +20,9 @@ FILE = "_collected.json"
 submissions.
 """
 SUPERSEDED = "_superseded"
-"""The folder for notebooks that do not count because a teammate has sent a later one. They count
-again if the groups change. Each has a numbered subfolder with its own notes.
+"""The folder for notebooks that do not count, because a teammate has sent a later one or because
+they look wrong. They may count if the groups change, or if the grader accepts them. Each has a
+numbered subfolder with its own notes.
 """
 
 

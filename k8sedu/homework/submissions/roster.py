@@ -18,7 +18,6 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment import notebook as nb
-from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.submissions.folder_entries import (
     Entry,
@@ -44,6 +43,7 @@ from k8sedu.homework.submissions.submitted_files import (
     read_content,
 )
 from k8sedu.homework.submissions.times import read_written
+from k8sedu.homework.submissions.wrong_files import IsWrong, looks_wrong
 
 __all__ = [
     "EVERYONE",
@@ -385,14 +385,9 @@ def has_answers(notebook: FoundNotebook, _: str = "") -> bool:
     """Return True if the student has written an answer in the notebook. Some students also hand in
     the empty notebook.
     """
-    try:
-        answers = (
-            [cell.source for cell in nb.read(notebook.path).cells if cell.solution]
-            if notebook.path
-            else []
-        )
-    except (NotebookError, OSError):
+    if notebook.path is None or looks_wrong(notebook.path):
         return False
+    answers = [cell.source for cell in nb.read(notebook.path).cells if cell.solution]
     stub_line = nb.CODE_STUB.splitlines()[1]
     return not answers or any(
         stub_line not in text and text.strip() != nb.TEXT_STUB for text in answers
@@ -432,13 +427,19 @@ def _is_named_after(notebook: FoundNotebook, assignment: str) -> bool:
     )
 
 
-def choose_submission(student: str, attempts: Sequence[Submission], assignment: str) -> Submission:
+def choose_submission(
+    student: str, attempts: Sequence[Submission], assignment: str, is_wrong: IsWrong = looks_wrong
+) -> Submission:
     """Choose the submission that counts from everything that one student sent: the assignment, not
-    a picture or a draft, and the latest of several attempts.
+    a picture or a wrong file, and the latest of several attempts.
     """
     if not attempts:
         return Submission(student, None, NOTHING)
     candidates = [attempt for attempt in attempts if attempt.path] or attempts[:1]
+    if len(candidates) > 1:
+        candidates = [
+            attempt for attempt in candidates if attempt.path and not is_wrong(attempt.path)
+        ] or candidates
     candidates = [
         attempt for attempt in candidates if attempt.owner.assignment == assignment
     ] or candidates
@@ -447,7 +448,7 @@ def choose_submission(student: str, attempts: Sequence[Submission], assignment: 
     times = [attempt.submitted for attempt in candidates if attempt.submitted]
     if len(times) == len(candidates) and len(set(times)) > 1:
         latest = [attempt for attempt in candidates if attempt.submitted == max(times)]
-        last = choose_submission(student, latest, assignment)
+        last = choose_submission(student, latest, assignment, is_wrong)
         remark = f"{len(set(times))} attempts were submitted; the latest counts"
         return last._replace(remarks=(*last.remarks, remark))
     candidates = [

@@ -1,4 +1,4 @@
-"""List one submission for each sender of a download.
+"""List one submission for each sender of a download, and the wrong files of other attempts.
 
 The record keeps all of them, although only one counts for a group. If the groups are corrected
 later, no student's work is missing.
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
+from itertools import chain
 from types import MappingProxyType
 
 from k8sedu.homework.submissions.folder_entries import Entry, FoundNotebook
@@ -20,6 +21,7 @@ from k8sedu.homework.submissions.roster import (
 )
 from k8sedu.homework.submissions.students import Student
 from k8sedu.homework.submissions.submitted_files import read_content
+from k8sedu.homework.submissions.wrong_files import IsWrong
 
 Groups = Mapping[str, tuple[str, ...]]
 
@@ -30,39 +32,80 @@ def list_by_sender(
     students: Sequence[Student],
     groups: Groups,
     *,
+    is_wrong: IsWrong,
     earlier_groups: Groups = MappingProxyType({}),
 ) -> list[Submission]:
     """Return the latest submission of each student or group that has sent one. A file may still be
     named after one of the `earlier_groups`.
     """
     by_origin: dict[Origin, list[Submission]] = defaultdict(list)
+    entries = [_drop_wrong_notebooks(entry, is_wrong) for entry in entries]
     by_student = match_entries(entries, assignment, students, {**earlier_groups, **groups})
     for student in sorted(by_student):
         for submission in by_student[student]:
             by_origin[submission.sent_by].append(submission)
     teams = {student: members for members in groups.values() for student in members}
     by_team: dict[object, list[Submission]] = defaultdict(list)
+    wrong_uploads = []
     for origin, files in by_origin.items():
-        submission = choose_submission(files[0].student, files, assignment)
+        submission = choose_submission(files[0].student, files, assignment, is_wrong)
+        wrong_uploads += _list_wrong_uploads(files, submission, assignment, is_wrong)
         team = groups.get(origin.group) if origin.group else teams.get(origin.students[0])
         is_known = team and origin.is_certain
         by_team[team if is_known else origin].append(submission._replace(origin=origin))
-    return [work for sent in by_team.values() for work in _select_work(sent, assignment)]
+    work = [_select_work(sent, assignment, is_wrong) for sent in by_team.values()]
+    return [*wrong_uploads, *chain.from_iterable(work)]
 
 
-def _select_work(submissions: Sequence[Submission], assignment: str) -> Sequence[Submission]:
-    """Leave out a member's photo or empty notebook, unless it is what counts for the group."""
+def _drop_wrong_notebooks(entry: Entry, is_wrong: IsWrong) -> Entry:
+    """Leave out the wrong notebooks that are in one folder with the student's work."""
+    if len(entry.notebooks) < 2:
+        return entry
+    work = [
+        notebook for notebook in entry.notebooks if notebook.path and not is_wrong(notebook.path)
+    ]
+    return entry._replace(notebooks=tuple(work)) if work else entry
+
+
+def _list_wrong_uploads(
+    files: Sequence[Submission], chosen: Submission, assignment: str, is_wrong: IsWrong
+) -> list[Submission]:
+    """Return a wrong notebook for each other attempt of one sender, oldest first. The record then
+    has the same facts as if each attempt had come in its own download.
+    """
+    by_time = {}
+    for file in files:
+        if not (file.path and file.submitted and chosen.submitted):
+            continue
+        is_foreign = chosen.owner.assignment == assignment and file.owner.assignment not in (
+            "",
+            assignment,
+        )
+        if file.submitted != chosen.submitted and (is_foreign or is_wrong(file.path)):
+            by_time[file.submitted] = file
+    return [by_time[time] for time in sorted(by_time)]
+
+
+def _select_work(
+    submissions: Sequence[Submission], assignment: str, is_wrong: IsWrong
+) -> Sequence[Submission]:
+    """Return what the members of a group have sent. Wrong files come first, so that without a time,
+    they do not seem to be resubmissions.
+    """
     if len(submissions) == 1:
         return submissions
     submissions = _merge_copies(submissions)
-    counted = choose_submission(submissions[0].student, submissions, assignment)
+    counted = choose_submission(submissions[0].student, submissions, assignment, is_wrong)
+    wrong_files = []
     work = []
     for submission in submissions:
         if submission.origin == counted.origin:
             work.append(counted)
-        elif submission.path and has_answers(FoundNotebook(submission.path)):
+        elif submission.path is None or is_wrong(submission.path):
+            wrong_files.append(submission)
+        elif has_answers(FoundNotebook(submission.path)):
             work.append(submission)
-    return work or submissions
+    return [*wrong_files, *work] if work else submissions
 
 
 def _merge_copies(submissions: Sequence[Submission]) -> list[Submission]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import json
+import os
 import shlex
 from functools import cache
 from pathlib import Path
@@ -14,6 +15,7 @@ from k8sedu.cli import main
 from k8sedu.homework.assignment import drafts
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import assemble
+from k8sedu.homework.assignment.parts import part_of
 from tests.homework.conftest import hand_in
 
 TEXT = """\
@@ -106,6 +108,70 @@ def submit(
         notebook["cells"].insert(0, {"cell_type": "code", "metadata": {}, "source": helper})
     (place / "quorum.ipynb").write_text(json.dumps(notebook))
     (place / "timestamp.txt").write_text(at)
+
+
+def make_notebook(*sources, **metadata):
+    cells = [{"cell_type": "code", "metadata": {}, "source": source} for source in sources]
+    return json.dumps({"cells": cells, "metadata": metadata, "nbformat": 4}).encode()
+
+
+@cache
+def list_wrong_notebooks():
+    """Return the bytes of each kind of file that has a notebook's name, but is not work."""
+    assignment = assemble(nb.parse(instructors_notebook(is_lenient=False), name="quorum.ipynb"))
+    handout = hand_in(assignment, {}, student="everyone", seed=0)
+    other = {"homework": {"name": "leases", "student": "everyone"}}
+    part = part_of(assignment._replace(name="review"), ["q2"])
+    return {
+        "no bytes": b"",
+        "cut off": handout.content[:40],
+        "other JSON": b"{}",
+        "other kernel": make_notebook(RIGHT, language_info={"name": "julia"}),
+        "too many cells": make_notebook(*[RIGHT] * (nb.CELLS_MAX + 1)),
+        "too large": b"",
+        "no cells": make_notebook(),
+        "one empty cell": make_notebook(""),
+        "unrelated code": make_notebook("print(1)"),
+        "lesson": make_notebook('lessons.begin("votes")', "failures = 1"),
+        "other assignment": make_notebook("failures = 1", k8sedu=other),
+        "shared question": hand_in(
+            part, {"q2": "failures = 2"}, student="everyone", seed=0
+        ).content,
+        "handout": handout.content,
+    }
+
+
+WRONG_NOTEBOOKS = tuple(list_wrong_notebooks())
+NO_NOTEBOOK = ("photo", "two notebooks")
+"""The kinds of upload in which no notebook can be chosen. They have no time either."""
+
+
+def write_wrong_notebook(path, kind):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_bytes(list_wrong_notebooks()[kind])
+    if kind == "too large":
+        os.truncate(path, nb.BYTES_MAX + 1)
+
+
+def submit_wrong(student, kind, *, folder="second", at="2026-11-05 10:00 UTC"):
+    """Put a file that the grader refuses into a download."""
+    place = Path(folder, student, "quorum")
+    place.mkdir(parents=True)
+    (place / "timestamp.txt").write_text(at)
+    if kind == "photo":
+        (place / "answers.jpg").write_bytes(b"a photo")
+    elif kind == "two notebooks":
+        (place / "new.ipynb").write_bytes(students_notebook("everyone", RIGHT, ""))
+        (place / "newer.ipynb").write_bytes(students_notebook("everyone", ONLY_ODD, ""))
+    else:
+        write_wrong_notebook(place / "quorum.ipynb", kind)
+
+
+def name_attempt(folder, student, at):
+    """Return the path of a notebook in Blackboard's download, which has all attempts."""
+    Path(folder).mkdir(exist_ok=True)
+    time = at.removesuffix(" UTC").replace(" ", "-").replace(":", "-")
+    return Path(folder, f"Quorums_{student}_attempt_{time}-00_quorum.ipynb")
 
 
 def write_groups(**groups):

@@ -1,9 +1,10 @@
-"""Three laws over random sequences of commands, against a twin that keeps only the latest facts.
+"""Four laws over random sequences of commands, against a twin that keeps only the latest facts.
 
 1. Any history gives the same grades as one fresh grading of the same facts.
 2. No decision disappears unless a command names it.
 3. A grade is unsettled, and not exported, if a question was not checked, or if the answer or the
    test behind a personal decision has changed.
+4. A file that the grader refuses changes no points. If it is the latest, the grade is unsettled.
 """
 
 from __future__ import annotations
@@ -78,6 +79,9 @@ class _Term(RuleBasedStateMachine):
         os.chdir(mkdtemp(dir=root))
         course.begin_course()
         self.works = {sender: {} for sender in SENDERS}
+        self.wrong_files = {}  # the time of each one that is not withdrawn → its sender
+        self.wrong_count = 0
+        self.accepted = set()  # what a grader saw who has accepted a grade as it is
         self.groups = {}
         self.class_list = STUDENTS
         self.listed_deadlines = {}
@@ -100,9 +104,11 @@ class _Term(RuleBasedStateMachine):
         group = self.groups[student]
         return [other for other in STUDENTS if self.groups[other] == group] if group else [student]
 
+    def senders_of(self, student):
+        return list(filter(None, [*self.team_of(student), self.groups[student]]))
+
     def works_of(self, student):
-        senders = filter(None, [*self.team_of(student), self.groups[student]])
-        return [work for sender in senders for work in self.works[sender].values()]
+        return [work for sender in self.senders_of(student) for work in self.works[sender].values()]
 
     def work_of(self, student):
         return max(self.works_of(student), key=lambda work: work.time)
@@ -142,9 +148,17 @@ class _Term(RuleBasedStateMachine):
             return bool(self.decisions_on(student, what))
         return decision != self.look_at(student, what, decision.points)
 
-    def is_settled(self, student):
+    def is_unchecked(self, student):
+        if (student, self.work_of(student), self.is_lenient) in self.accepted:
+            return False
+        for time, sender in self.wrong_files.items():
+            if sender in self.senders_of(student) and time > self.work_of(student).time:
+                return True
         override = self.counting(student, "q1") or self.counting("everyone", "q1")
-        if student in self.unchecked and not override:
+        return student in self.unchecked and not override
+
+    def is_settled(self, student):
+        if self.is_unchecked(student):
             return False
         return not (self.is_outdated(student, "q1") or self.is_outdated(student, "q2-why"))
 
@@ -196,6 +210,9 @@ class _Term(RuleBasedStateMachine):
     def grade_another_download(self, sender, work, is_collected, is_kept):
         folder = Path(mkdtemp(dir=".")).name
         self.submit(sender, work, folder)
+        self.grade_download(folder, is_collected, is_kept)
+
+    def grade_download(self, folder, is_collected, is_kept):
         if is_collected:
             Path(folder, "README.txt").touch()  # a single folder could be an archive's wrapper
             call(f"collect {folder} -o {folder}-sorted --students class.csv {self.write_groups()}")
@@ -205,6 +222,67 @@ class _Term(RuleBasedStateMachine):
             self.folders.append(folder)
         else:
             shutil.rmtree(folder)
+
+    def choose_wrong_time(self, sender, day):
+        self.wrong_count += 1
+        time = f"2026-11-0{day} 20:{self.wrong_count:02} UTC"
+        self.wrong_files[time] = sender
+        return time
+
+    @rule(
+        sender=st.sampled_from(SENDERS),
+        kind=st.sampled_from(course.WRONG_NOTEBOOKS),
+        day=st.integers(1, 7),
+        is_collected=st.booleans(),
+        is_kept=st.booleans(),
+    )
+    def grade_a_wrong_notebook(self, sender, kind, day, is_collected, is_kept):
+        folder = Path(mkdtemp(dir=".")).name
+        course.submit_wrong(sender, kind, folder=folder, at=self.choose_wrong_time(sender, day))
+        self.grade_download(folder, is_collected, is_kept)
+
+    @rule(
+        student=students,
+        work=works,
+        kind=st.sampled_from(course.WRONG_NOTEBOOKS),
+        day=st.integers(1, 7),
+        is_collected=st.booleans(),
+    )
+    def grade_both_in_one_download(self, student, work, kind, day, is_collected):
+        folder = Path(mkdtemp(dir=".")).name
+        self.submit(student, work, folder)
+        time = self.works[student][work.day].time
+        Path(folder, student, "quorum/quorum.ipynb").rename(
+            course.name_attempt(folder, student, time)
+        )
+        shutil.rmtree(Path(folder, student))
+        wrong_time = self.choose_wrong_time(student, day)
+        course.write_wrong_notebook(course.name_attempt(folder, student, wrong_time), kind)
+        self.grade_download(folder, is_collected, is_kept=True)
+
+    @rule(student=students, kind=st.sampled_from(course.NO_NOTEBOOK))
+    def grade_and_withdraw_an_upload_without_a_time(self, student, kind):
+        folder = Path(mkdtemp(dir=".")).name
+        course.submit_wrong(student, kind, folder=folder)
+        self.grade(folder)
+        self.the_table_follows_from_the_facts()
+        for line in call(f"explain grades.csv {student}").splitlines():
+            if f"in {folder} " in line:
+                call(f"manual withdraw grades.csv {line.split()[0]}")
+
+    @precondition(lambda self: self.wrong_files)
+    @rule(data=st.data())
+    def withdraw_a_wrong_notebook(self, data):
+        time = data.draw(st.sampled_from(sorted(self.wrong_files)))
+        sender = self.wrong_files.pop(time)
+        student = next(name for name in STUDENTS if sender in self.senders_of(name))
+        call(f"manual withdraw grades.csv {course.number_of(student, time.removesuffix(' UTC'))}")
+
+    @rule()
+    def accept_as_is(self):
+        call("manual settle grades.csv --as-is")
+        for student in filter(self.is_unchecked, STUDENTS):
+            self.accepted.add((student, self.work_of(student), self.is_lenient))
 
     @rule(groups=groupings, folder=st.sampled_from(["", "first"]))
     def change_groups(self, groups, folder):
@@ -353,6 +431,6 @@ class _Term(RuleBasedStateMachine):
 
 @pytest.mark.hypothesis
 def test_a_grade_follows_from_the_facts(tmp_path):
-    """The three laws hold after every command."""
+    """The four laws hold after every command."""
     budget = settings(max_examples=settings().max_examples // 3, stateful_step_count=20)
     run_state_machine_as_test(lambda: _Term(tmp_path), settings=budget)
