@@ -2,11 +2,12 @@
 
 The columns come in this order. Those in brackets depend on the assignment's settings.
 
-    identifier, [full name, further ids], status, [opening, deadline, cut-off], [group], [marker],
+    identifier, [full name, further ids], status, [opening, deadline, cut-off], [group], [markers],
     grade, maximum, [workflow state], can be changed, submission time, [online text],
-    grading time, [comments]
+    grading time, [comments], [each marker's comments], [outcomes]
 
 The maximum is the anchor: it is the same number in every row, and a column of times follows it.
+Recent releases number the markers in their headers, even if there is only one.
 
 Source: Moodle, mod/assign/gradingtable.php.
 """
@@ -30,6 +31,8 @@ from k8sedu.text.spelling import fold_word
 _IDENTIFIER = re.compile(r"([^\W\d]\D*)(\d+)")
 """Captures the word and the number in `Participant 501`."""
 _NUMBER = re.compile(r"\d+(?:[.,٫]\d+)?")
+_OUTCOME = re.compile(r"([^:]+): (?![\d.,]+/)")
+"""Captures the name in `Teamwork: Good`, but not the question in our own comment `q1: 3/4`."""
 _STATUS_NAMES = (STATUS.name, *STATUS.others)
 
 Rows = Mapping[int, list[str]]
@@ -188,7 +191,8 @@ def _has_only_times(cells: Sequence[str]) -> bool:
 
 def _build_layout(header: Sequence[str], columns: Columns, identifier: int, maximum: int) -> Layout:
     grade = maximum - 1
-    details = range(identifier + 1, grade)
+    marker_count = _count_numbered_markers(header[:grade])
+    details = range(identifier + 1, grade - marker_count)
     # A login can be an address, too, but it comes first.
     emails = [index for index in details if "@" in "".join(columns[index])]
     email = max(
@@ -197,24 +201,46 @@ def _build_layout(header: Sequence[str], columns: Columns, identifier: int, maxi
     status = _find_status(
         header, columns, details[details.index(email) + 1 :] if email else details
     )
-    extras = range(status + 1, grade) if status else range(0)
+    extras = range(status + 1, details.stop) if status else range(0)
     deadline = _find_deadline(columns, extras)
     if deadline:
         extras = extras[3:]
     submitted, graded = _find_times(header, columns, maximum)
-    last_time = graded or submitted or maximum
+    has_workflow = submitted == maximum + 3
     return Layout(
         identifier=identifier,
         name=identifier + 1 if identifier + 1 not in (email, status, grade) else None,
         email=email,
         status=status,
         deadline=deadline,
-        group=_find_group(header, extras, has_workflow=submitted == maximum + 3),
+        group=_find_group(header, extras, may_be_marker=has_workflow and not marker_count),
         grade=grade,
         submitted=submitted,
         graded=graded,
-        comments=last_time + 1 if any(header[last_time + 1 : last_time + 2]) else None,
+        comments=_find_comments(header, columns, graded or submitted or maximum),
     )
+
+
+def _count_numbered_markers(header: Sequence[str]) -> int:
+    """Return how many of the last columns have headers such as "Marker 1" and "Marker 2"."""
+    numbers = [list(map(int, re.findall(r"\d+", heading))) for heading in header]
+    for count in range(1, len(header)):
+        if numbers[-count:] == [[number] for number in range(1, count + 1)]:
+            return count
+    return 0
+
+
+def _find_comments(header: Sequence[str], columns: Columns, last_time: int) -> int | None:
+    """Return the column after the times, unless it has the outcomes. These come last, and every
+    student's cell begins with the name of the same outcome.
+    """
+    index = last_time + 1
+    if not any(header[index : index + 1]) or _is_called(header[index], "outcomes"):
+        return None
+    if any(header[index + 1 :]) or _is_called(header[index], "feedback comments"):
+        return index
+    names = {match and match[1] for match in map(_OUTCOME.match, columns[index])}
+    return None if len(names) == 1 and all(names) else index
 
 
 def _find_status(header: Sequence[str], columns: Columns, candidates: range) -> int | None:
@@ -242,9 +268,9 @@ def _find_deadline(columns: Columns, extras: range) -> int | None:
     return extras[1] if has_dates else None
 
 
-def _find_group(header: Sequence[str], extras: range, *, has_workflow: bool) -> int | None:
+def _find_group(header: Sequence[str], extras: range, *, may_be_marker: bool) -> int | None:
     """Return the group's column among those between the dates and the grade."""
-    if has_workflow and len(extras) == 1:  # this may be the marker instead
+    if may_be_marker and len(extras) == 1:
         return extras[0] if _is_called(header[extras[0]], GROUP.name, *GROUP.others) else None
     return next(iter(extras), None)
 

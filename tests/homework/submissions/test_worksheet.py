@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import csv
 from pathlib import Path
+from string import ascii_letters
 
 import pytest
 from hypothesis import given
@@ -31,10 +32,15 @@ DATES = (
     "vrijdag, {} maart 2027, 18:05",
     "2027年03月{}日 星期五 18:05",
 )
-SETTINGS = ("names", "phones", "overrides", "groups", "workflow", "text", "comments")
+SETTINGS = ("names", "phones", "overrides", "groups", "workflow", "text", "comments", "outcomes")
+MARKERS = ("Marker {}", "{}. Arvioija", "评分人{}")
+MARKS = (("", ""), ("Tina", ""), ("20,00", "20,00"))
+"""Depending on Moodle's release, a marker's column has a name or a mark."""
 
 
-def write_worksheet(path: Path, date: str, settings, grade="", separator=","):
+def write_worksheet(
+    path: Path, date: str, settings, grade="", separator=",", *, markers=(), marks=MARKS[0]
+):
     """Write a worksheet of two students, and return the index of each column."""
     columns = [
         ("", "identifier", "Osallistuja501", "Osallistuja502"),
@@ -46,7 +52,8 @@ def write_worksheet(path: Path, date: str, settings, grade="", separator=","):
         ("overrides", "deadline", date.format(3), date.format(4)),
         ("overrides", "cut-off", date.format(20), date.format(20)),
         ("groups", "group", "1", "1"),
-        ("groups workflow", "marker", "Tina", ""),
+        *(("workflow", marker, *marks) for marker in markers),
+        ("never" if markers else "groups workflow", "marker", "Tina", ""),
         ("", "grade", grade, grade),
         ("", "maximum", "20,00", "20,00"),
         ("workflow", "state", "Jkl", "Jkl"),
@@ -54,10 +61,15 @@ def write_worksheet(path: Path, date: str, settings, grade="", separator=","):
         ("", "submitted", date.format(5), "-"),
         ("text", "text", "Two\nlines", ""),
         ("", "graded", date.format(1), "-"),
-        ("comments", "comments", "", ""),
+        ("comments", "comments", *(["q1: 20/20" if grade else ""] * 2)),
+        *(("workflow comments", f"{marker} says", "Good", "") for marker in markers),
+        ("outcomes", "outcomes", "Pqr: Stu", "Pqr: Vwx"),
     ]
     present = {name: cells for needs, name, *cells in columns if set(needs.split()) <= settings}
-    header = [f"Sarake {letter}" for letter in "abcdefghijklmnopqr"[: len(present)]]
+    header = [
+        name if name in markers else f"Sarake {letter}"
+        for name, letter in zip(present, ascii_letters, strict=False)
+    ]
     with path.open("w", encoding="utf-8-sig", newline="") as file:
         csv.writer(file, delimiter=separator).writerows(
             [header, *zip(*present.values(), strict=True)]
@@ -70,11 +82,17 @@ def write_worksheet(path: Path, date: str, settings, grade="", separator=","):
     settings=st.sets(st.sampled_from(SETTINGS)),
     grade=st.sampled_from(["", "20,00"]),
     separator=st.sampled_from(",;\t"),
+    marker=st.sampled_from(MARKERS),
+    marker_count=st.integers(0, 4),
+    marks=st.sampled_from(MARKS),
 )
-def test_any_layout_is_read_and_filled_in(tmp_path_factory, date, settings, grade, separator):
+def test_any_layout_is_read_and_filled_in(
+    tmp_path_factory, *, date, settings, grade, separator, marker, marker_count, marks
+):
     """The export changes only the grade, the comment and the form of the grading time."""
     path = tmp_path_factory.mktemp("sheet") / "sheet.csv"
-    places = write_worksheet(path, date, settings, grade, separator)
+    markers = [marker.format(number + 1) for number in range(marker_count)]
+    places = write_worksheet(path, date, settings, grade, separator, markers=markers, marks=marks)
     students, notes, _ = read_class(path)
     ada, bob = (student.id for student in students)
     assert ada == ("ada@example.org" if "names" in settings else "Participant 501")
@@ -94,6 +112,17 @@ def test_any_layout_is_read_and_filled_in(tmp_path_factory, date, settings, grad
     column = sheets.find_grade_column(sheet, "sum", max_points=20)
     assert sheets.fill_sheet(sheet, [result], column) == expected
     assert (sheet.header[0], sheets.warn_of_skipped_rows(sheet)) == ("Sarake a", "")
+
+
+@pytest.mark.parametrize("count", [1, 2, 3])
+@pytest.mark.parametrize("groups", [set(), {"groups"}])
+def test_markers_are_neither_groups_nor_dates(tmp_path, count, groups):
+    """Three empty columns also follow the status if a student has an override."""
+    path = tmp_path / "sheet.csv"
+    markers = [f"Arvioija {number + 1}" for number in range(count)]
+    places = write_worksheet(path, DATES[0], {"names", "workflow", *groups}, markers=markers)
+    layout = sheets.read_sheet(path).layout
+    assert (layout.group, layout.deadline) == (places.get("group"), None)
 
 
 @pytest.mark.parametrize(
