@@ -51,6 +51,7 @@ from k8sedu.homework.marking.weak_tests import describe_doubts
 from k8sedu.homework.reports import mistakes, sweep
 from k8sedu.homework.reports.mistakes import Mistake
 from k8sedu.homework.reports.release import make_student_notebook
+from k8sedu.homework.reports.student_functions import StudentFunctions
 from k8sedu.host.processes import pool, processors
 from k8sedu.language import inflect
 
@@ -490,10 +491,11 @@ def _check_constant_answers(
     they return.
     """
     tests = [cell for question in assignment.questions for cell in question.tests]
+    functions = StudentFunctions(assignment)
     best = [
         (*_find_best_constant(cell, name, examined), name, cell)
         for cell in tests
-        for name in _list_tested_functions(cell, examined)
+        for name in _list_tested_functions(cell, examined, functions)
     ]
     max_total = SHARE_MAX * sum(cell.points for cell in tests)
     total = sum(points for points, *_ in best)
@@ -508,10 +510,12 @@ def _check_constant_answers(
             )
 
 
-def _list_tested_functions(cell: Cell, examined: Examined) -> list[str]:
-    """Return the functions that a test cell calls with arguments."""
+def _list_tested_functions(
+    cell: Cell, examined: Examined, functions: StudentFunctions
+) -> list[str]:
+    """Return the names through which a test cell calls a function of the student's."""
     calls = [claim.call for claim in examined.asked[cell.grade_id].claims]
-    return list(dict.fromkeys(call.name for call in calls if call.arguments))
+    return list(dict.fromkeys(call.name for call in calls if functions.are_called_by(call)))
 
 
 def _find_best_constant(cell: Cell, name: str, examined: Examined) -> tuple[float, str]:

@@ -16,6 +16,7 @@ from k8sedu.homework.marking.evidence import CallResult
 from k8sedu.homework.marking.marking import examine, key_of
 from k8sedu.homework.reports import trial
 from k8sedu.homework.submissions.sources import find, list_built_in_assignments
+from tests.homework.conftest import from_text
 
 SOURCE = """def {name}(number):
     ### BEGIN SOLUTION
@@ -97,6 +98,60 @@ def test_checks_of_a_function_want_different_answers(tmp_path: Path) -> None:
         == "q1: majority earns 4 of 4 points although it always returns 3 (seed 0), expected checks"
         " with different answers"
     )
+
+
+COUNTER = "class Tally:\n    def count(self, word='a'):\n        return len(word)\n"
+VOTES = "from collections import UserList\nvotes = UserList('ab')"
+READS_A_VALUE = {
+    "method": (VOTES, "votes.count('a')"),
+    "method of an attribute": (f"{VOTES}\nvotes.valid = votes.copy()", "votes.valid.count('a')"),
+    "method of an item": (f"{VOTES}\npolls = [votes]", "polls[0].count('a')"),
+    "function of a module": (f"import operator\n{VOTES}", "operator.countOf(votes, 'a')"),
+    "imported function": (
+        "from networkx import diameter, path_graph\nring = path_graph(2)",
+        "diameter(ring)",
+    ),
+    "builtin function": (VOTES, "abs(votes.count('a'))"),
+    "function without arguments": (f"{VOTES}\ndef make(): return votes", "make().count('a')"),
+    "name of an unrelated method": (COUNTER + VOTES, "votes.count('a')"),
+    "method of a given class": ("given_tally = Given()", "given_tally.count('a')"),
+}
+CALLS_A_FUNCTION = {
+    "own method": (f"{COUNTER}tally = Tally()", "tally.count('a')"),
+    "own method without arguments": (f"{COUNTER}tally = Tally()", "tally.count()"),
+    "inherited method": ("class Mine(Given): pass\nmine = Mine()", "mine.count('a')"),
+    "method of a new object": (COUNTER, "Tally().count('a')"),
+    "own method of an attribute": (
+        f"{COUNTER}class Poll:\n    tally = Tally()\npoll = Poll()",
+        "poll.tally.count('a')",
+    ),
+    "function in a table": ("rules = {'a': lambda word: len(word)}", "rules['a']('a')"),
+    "function in an attribute": (
+        "from types import SimpleNamespace\nrule = SimpleNamespace(size=lambda word: len(word))",
+        "rule.size('a')",
+    ),
+    "keyword": ("def size(word): return len(word)", "size(word='a')"),
+    "method of a result": ("def split(word): return list(word)", "split('a').count('a')"),
+    "own module": (
+        "%%writefile sizes.py\n### BEGIN SOLUTION\ndef size(word): return len(word)\n"
+        "### END SOLUTION\n```\n```python q1-use\nimport sizes",
+        "sizes.size('a')",
+    ),
+}
+
+
+@pytest.mark.parametrize("case", [*READS_A_VALUE, *CALLS_A_FUNCTION])
+def test_only_a_students_own_function_can_return_a_constant(case) -> None:
+    """A check that reads a value through a library's code needs no second expected answer."""
+    answer, call = {**READS_A_VALUE, **CALLS_A_FUNCTION}[case]
+    assignment = from_text(
+        f"# Calls\n```python setup\n{COUNTER.replace('Tally', 'Given')}given = {{}}\n```\n"
+        f"## 1. One\n```python q1\n{answer}\n```\n"
+        f"```python q1-tests 4 points\ncheck('one', lambda: {call}, 1)\n```"
+    )
+    findings = trial.faults(assignment, {}, [trial.Student(1)], workers=1)
+    kinds = [fault.kind for finding in findings for fault in finding.faults]
+    assert kinds == (["constant"] if case in CALLS_A_FUNCTION else [])
 
 
 def test_a_misconception_that_costs_nothing_is_named(tmp_path: Path) -> None:
