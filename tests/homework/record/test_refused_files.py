@@ -154,7 +154,7 @@ def test_a_teammates_late_wrong_file_does_not_make_the_group_late(kind):
 
 
 def test_the_feedback_is_returned_for_the_wrong_file_and_says_what_counts():
-    """nbgrader's folder has only the last upload."""
+    """The folder of nbgrader has only the last upload."""
     submit("s1")
     grade(f"first {OPTIONS}")
     submit_wrong("s1", "lesson")
