@@ -18,6 +18,7 @@ from k8sedu.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.homework.marking.marking import assembled
 from k8sedu.homework.marking.own_edition import Editions
 from k8sedu.homework.record.attempts import list_standing_attempts
+from k8sedu.homework.record.facts import Attempt
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.submissions.submitted_files import read_content
 
@@ -60,7 +61,7 @@ def update_refusals(store: Store, screen: Screen) -> None:
     and up to 0.8.0, only an unreadable file had its refusal recorded.
     """
     facts = store.facts
-    rivals = {}
+    rivals: dict[int, Attempt] = {}
     for student in facts.policy.students:
         attempts = list_standing_attempts(facts, student)
         if len(attempts) > 1:

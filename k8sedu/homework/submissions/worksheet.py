@@ -231,13 +231,13 @@ def _count_numbered_markers(header: Sequence[str]) -> int:
 
 
 def _find_comments(header: Sequence[str], columns: Columns, last_time: int) -> int | None:
-    """Return the column after the times, unless it has the outcomes. These come last, and every
-    student's cell begins with the name of the same outcome.
+    """Return the column after the times, unless it has the outcomes. Every student's cell
+    then begins with the name of the same outcome.
     """
     index = last_time + 1
     if not any(header[index : index + 1]) or _is_called(header[index], "outcomes"):
         return None
-    if any(header[index + 1 :]) or _is_called(header[index], "feedback comments"):
+    if _is_called(header[index], "feedback comments"):
         return index
     names = {match and match[1] for match in map(_OUTCOME.match, columns[index])}
     return None if len(names) == 1 and all(names) else index
