@@ -121,11 +121,14 @@ def find_time_decision(facts: Facts, student: str, attempt: Attempt) -> Decision
     }
     if attempt.time is None:
         versions.add("")  # the time was given before the notebook arrived
+    decisions = [
+        decision
+        for decision in decisions
+        if not _is_for_later_refusal(facts, student, decision, attempt)
+    ]
     for digests in ({attempt.digest}, versions):
         for decision in reversed(decisions):
-            if decision.basis.notebook in digests and not _is_for_later_refusal(
-                facts, student, decision, attempt
-            ):
+            if decision.basis.notebook in digests:
                 return decision
     return None
 
@@ -158,9 +161,8 @@ def _find_listed_time(facts: Facts, student: str, attempt: Attempt) -> Moment | 
     rule = facts.policy.late_rule
     time = rule.listed_submission_times.get(student)
     for other in facts.attempts_of(student):
-        if is_same_in_zone(other.time, time, rule.zone) and _is_later_refusal(
-            facts, other, attempt
-        ):
+        has_that_time = is_same_in_zone(other.time, time, rule.zone)
+        if has_that_time and _is_later_refusal(facts, other, attempt):
             return None
     return time
 

@@ -77,10 +77,8 @@ def _list_wrong_uploads(
     for file in files:
         if not (file.path and file.submitted and chosen.submitted):
             continue
-        is_foreign = chosen.owner.assignment == assignment and file.owner.assignment not in (
-            "",
-            assignment,
-        )
+        names_other = file.owner.assignment not in ("", assignment)
+        is_foreign = names_other and chosen.owner.assignment == assignment
         if file.submitted != chosen.submitted and (is_foreign or is_wrong(file.path)):
             by_time[file.submitted] = file
     return [by_time[time] for time in sorted(by_time)]
