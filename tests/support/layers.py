@@ -103,6 +103,7 @@ EXPERIMENTS = {
         "fault_targets",
         "faults",
         "frame_groups",
+        "invariant_scopes",
         "invariants",
         "load",
         "places",
