@@ -35,10 +35,10 @@ class ViolationWarning(UserWarning):
 
 def render_traceback(error: BaseException | None = None) -> list[str]:
     """Return the short report of a mistake, or IPython's own traceback after `%xmode Verbose`."""
+    from k8sedu.host.running_notebook import find_shell  # `import k8sedu` has to be quick
+
     error = error or sys.exception() or sys.last_value
-    # Importing IPython is slow, and if it is not loaded yet, no shell is running.
-    get_ipython = getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)
-    shell = get_ipython()
+    shell = find_shell()
     if error and shell and shell.InteractiveTB.mode == "Verbose":
         return [*shell.InteractiveTB.structured_traceback(type(error), error, error.__traceback__)]
     return report_mistake(error)

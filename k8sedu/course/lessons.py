@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-import sys
 import warnings
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
@@ -21,6 +20,7 @@ from k8sedu.course.steps.verdict import verdict as verdict  # noqa: PLC0414 (les
 from k8sedu.defaults import FIRST_CORRECTED, ORIGINAL, require_defaults, set_defaults
 from k8sedu.errors import ViolationWarning
 from k8sedu.host.format_numbers import report_unsaved
+from k8sedu.host.running_notebook import cell_id, find_user_names, follow_cells
 from k8sedu.language import Words, language
 from k8sedu.stage.widgets.shared_scripts import SCRIPTS
 
@@ -111,14 +111,10 @@ def step(name: str) -> Any:
     Raises:
         SourceError: no lesson has begun, or its source has no such step.
     """
-    from k8sedu.course.steps import tasks
-
     lesson = _Current.read_source()
     _Current.step = name
     try:
-        return lesson.run(
-            lesson.step(name), _Current.language_of(lesson), tasks._find_user_namespace()
-        )
+        return lesson.run(lesson.step(name), _Current.language_of(lesson), find_user_names())
     finally:
         _Current.step = ""
 
@@ -394,13 +390,9 @@ class _Current:
         """Return the running cell and the number of the next question in it, if Jupyter says which
         cell is running.
         """
-        from k8sedu.stage.widgets.sessions import cell_id
-
         if not (cell := cell_id()):
             return ""
-        shell = sys.modules["IPython"].get_ipython()
-        if cls._reset_step_count not in shell.events.callbacks["pre_run_cell"]:
-            shell.events.register("pre_run_cell", cls._reset_step_count)
+        if follow_cells("pre_run_cell", cls._reset_step_count):
             cls.steps_in_cell = 0
         return f"{cell.rpartition(' ')[2]} {cls.steps_in_cell}"  # without the name of the notebook
 

@@ -24,6 +24,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any, Literal, Protocol, TypeVar
 
+from k8sedu.host.running_notebook import find_shell, is_in_kernel
 from k8sedu.language import Words, localize
 from k8sedu.text.control_characters import escape_controls
 
@@ -240,9 +241,8 @@ def _choose_screen(*, is_wanted: bool) -> _Screen | None:
     is_worker = processes is not None and processes.parent_process() is not None
     if is_worker or sys.stderr is None or (_mode == "off" and not is_wanted):
         return None
-    shell = getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)()
-    if "ipykernel" in sys.modules and hasattr(shell, "kernel"):
-        return _Notebook(shell)
+    if "ipykernel" in sys.modules and is_in_kernel():
+        return _Notebook(find_shell())
     if sys.platform != "emscripten" and sys.stderr.isatty():
         return _Terminal()
     return _Log() if is_wanted or _mode == "always" else None

@@ -3565,6 +3565,7 @@ RENAMED = {
     "k8sedu.stage.widgets.player.LISTED": "k8sedu.stage.widgets.player.TAB_COMPLETIONS",
     "k8sedu.stage.widgets.player.SAVES": "k8sedu.stage.widgets.player.SAVE_HINT",
     "k8sedu.stage.widgets.sentence.with_code": "k8sedu.stage.widgets.sentence.format_inline_code",
+    "k8sedu.stage.widgets.sessions.cell_id": "k8sedu.host.running_notebook.cell_id",
     "k8sedu.suffixes": "k8sedu.host.suffixes",
     "k8sedu.suggestions": "k8sedu.loading.suggestions",
     "k8sedu.swarm.mode.manager.without_noise": "k8sedu.swarm.mode.manager.drop_no_op_changes",

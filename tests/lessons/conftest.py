@@ -208,7 +208,8 @@ def attempt(
     names: dict[str, Any] = {}
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(Progress, "is_on", False)
-    monkeypatch.setattr(tasks, "_find_user_namespace", lambda: names)
+    for module in (lessons, tasks):
+        monkeypatch.setattr(module, "find_user_names", lambda: names)
     for name in ("lesson", "language", "source"):  # `begin` sets them; this restores them
         monkeypatch.setattr(lessons._Current, name, getattr(lessons._Current, name))
     monkeypatch.setattr(lessons._Current, "steps", [])

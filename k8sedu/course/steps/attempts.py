@@ -7,11 +7,11 @@ same variable for something else. Neither is an attempt.
 from __future__ import annotations
 
 import re
-import sys
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from k8sedu.host.running_notebook import follow_cells, read_cell_id
 from k8sedu.markup.needed import assigned_names
 
 HIDDEN = re.compile(r"lessons\.(step|instruct)\(.*\)")
@@ -36,14 +36,12 @@ class CellRuns:
 
     def watch(self) -> None:
         """Record each cell that the kernel runs from now on."""
-        shell = current_shell()
-        if shell is not None and self._record_run not in shell.events.callbacks["post_run_cell"]:
-            shell.events.register("post_run_cell", self._record_run)
+        follow_cells("post_run_cell", self._record_run)
 
     def _record_run(self, result: Any) -> None:
         if result is None:  # an interrupted cell may have no result
             return
-        run = CellRun(result.info.cell_id, result.info.raw_cell.strip(), not result.success)
+        run = CellRun(read_cell_id(result.info), result.info.raw_cell.strip(), not result.success)
         if HIDDEN.fullmatch(run.code):
             return
         self.runs.append(run)
@@ -117,8 +115,3 @@ class TaskCode:
         """
         original = self.own.get(self.cell_of(run) or "", "")
         return self.variable in assigned_names(original) and not self.is_named_in(run)
-
-
-def current_shell() -> Any:
-    """Return the kernel's shell, or None, without loading IPython, which a live page lacks."""
-    return getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)()

@@ -16,7 +16,6 @@ import re
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from k8sedu.course.steps.attempts import current_shell
 from k8sedu.course.steps.card import Card
 from k8sedu.course.steps.forms import Form, StepError, form_of, html, is_right, substitute_values
 from k8sedu.course.steps.lab_cards import LabCards, LabExercise
@@ -24,9 +23,9 @@ from k8sedu.course.steps.markup import parts
 from k8sedu.course.steps.outputs import capture_outputs, displayable, fill_outputs, reserve_outputs
 from k8sedu.course.steps.predictions import BLANK, display
 from k8sedu.course.steps.progress import Progress
+from k8sedu.host.running_notebook import cell_id, count_executions
 from k8sedu.language import Words
 from k8sedu.stage.widgets.player import Player
-from k8sedu.stage.widgets.sessions import cell_id
 
 if TYPE_CHECKING:
     from k8sedu.course.steps.tasks import Task
@@ -190,7 +189,7 @@ class Reveal:
         self.places: list[Any] = []
         """The outputs that are reserved for the pictures until the reader has answered."""
         self._cell = cell_id()
-        self._execution = getattr(current_shell(), "execution_count", 0)
+        self._execution = count_executions()
 
     def replaces(self, other: Reveal) -> bool:
         """Return whether the other result comes from an earlier run of the same cell."""

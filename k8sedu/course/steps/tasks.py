@@ -23,7 +23,7 @@ from functools import cached_property
 from textwrap import dedent
 from typing import Any, TypeAlias
 
-from k8sedu.course.steps.attempts import KERNEL, CellRun, TaskCode, current_shell
+from k8sedu.course.steps.attempts import KERNEL, CellRun, TaskCode
 from k8sedu.course.steps.card import Card
 from k8sedu.course.steps.forms import StepError, html, items_of, substitute_values
 from k8sedu.course.steps.lab_cards import LabCards, LabExercise, heading_of, known_controls
@@ -32,6 +32,7 @@ from k8sedu.course.steps.progress import Progress
 from k8sedu.course.steps.result_picture import ResultPicture
 from k8sedu.course.steps.verdict import Verdict
 from k8sedu.errors import K8sEduError
+from k8sedu.host.running_notebook import find_user_names
 from k8sedu.language import Words
 from k8sedu.stage.widgets.explore import Explorer
 
@@ -105,7 +106,7 @@ class Task:
         self.result = ResultPicture()
         self.slide: Callable[[Any], object] | None = None
         """Draws the solution for a deck."""
-        self.names = _find_user_namespace()
+        self.names = find_user_names()
         """The variables of the reader's code."""
         self.attach(check, on, controls)
 
@@ -368,8 +369,3 @@ class Task:
         elif isinstance(self._subject, str) and (reason := self.result.find_problem(self.judged)):
             problems.append(f"{self.name!r} cannot draw its own solution: {reason}")
         return problems
-
-
-def _find_user_namespace() -> dict[str, Any]:
-    shell = current_shell()
-    return {} if shell is None else shell.user_ns

@@ -54,7 +54,6 @@ from k8sedu.homework.assignment.judging import (
     verdict,
 )
 from k8sedu.homework.assignment.running_cell import (
-    find_shell,
     is_in_hidden_tests,
     isolate_arguments,
     read_running_cell,
@@ -64,6 +63,7 @@ from k8sedu.homework.assignment.unanswered import continue_after_placeholders
 from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.sandbox.inside.batches import call_each
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
+from k8sedu.host.running_notebook import find_shell
 from k8sedu.language import Words, inflect, plural
 
 if TYPE_CHECKING:

@@ -2,18 +2,12 @@
 
 from __future__ import annotations
 
-import sys
 from copy import deepcopy
 from types import FunctionType
 from typing import Any
 
 from k8sedu.homework.assignment.notebook import HIDDEN, region_lines
-
-
-def find_shell() -> Any:
-    """Return the IPython shell, if this runs in a notebook."""
-    module = sys.modules.get("IPython")
-    return module.get_ipython() if module is not None else None
+from k8sedu.host.running_notebook import find_shell
 
 
 def read_running_cell() -> str:

@@ -33,6 +33,7 @@ import traitlets
 from k8sedu.defaults import list_fallbacks, use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
+from k8sedu.host.running_notebook import cell_id
 from k8sedu.language import Words, language
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.animation.excerpts import cut_film
@@ -48,7 +49,7 @@ from k8sedu.stage.widgets.player import Player
 from k8sedu.stage.widgets.recipes import Event as Event  # noqa: PLC0414 (exported from here)
 from k8sedu.stage.widgets.recipes import Recipe as Recipe  # noqa: PLC0414 (exported from here)
 from k8sedu.stage.widgets.recipes import is_json
-from k8sedu.stage.widgets.sessions import Session, cell_id
+from k8sedu.stage.widgets.sessions import Session
 from k8sedu.trace import Trace
 from k8sedu.trace.moments import read_time_us
 

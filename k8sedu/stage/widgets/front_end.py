@@ -10,9 +10,9 @@ from __future__ import annotations
 import json
 import os
 
+from k8sedu.host.running_notebook import cell_id
 from k8sedu.language import Words
 from k8sedu.stage.browser.source import FOLDER
-from k8sedu.stage.widgets.sessions import cell_id
 
 IPYWIDGETS = {"@jupyter-widgets/jupyterlab-manager": "jupyterlab_widgets"}
 ANYWIDGET = {"anywidget": "anywidget", **IPYWIDGETS}

@@ -15,7 +15,6 @@ actions in notebooks that are renamed.
 from __future__ import annotations
 
 import json
-import sys
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, TypeAlias
@@ -25,21 +24,6 @@ from k8sedu.host.files import read_progress, write_whole
 FILE = ".k8sedu-laboratories.json"
 FORMAT = 1
 Action: TypeAlias = list[Any]
-
-
-def cell_id() -> str:
-    """Return the notebook and the id of the cell that is running, or an empty string outside a
-    notebook.
-
-    A lesson that runs earlier cells itself puts their id into `shell.k8sedu_cell_id`.
-    """
-    shell = getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)()
-    message: dict[str, Any] = getattr(shell, "get_parent", dict)() or {}
-    id_in_message = message.get("metadata", {}).get("cellId", "")
-    cell = getattr(shell, "k8sedu_cell_id", "") or id_in_message
-    notebook_path = getattr(shell, "user_ns", {}).get("__session__", "")  # set by Jupyter
-    notebook = Path(str(notebook_path)).name
-    return f"{notebook} {cell}".strip() if cell else ""
 
 
 class Session:

@@ -15,9 +15,8 @@ import gzip
 import sys
 from collections import defaultdict
 from functools import cache
-from typing import Any
 
-from k8sedu.stage.widgets.sessions import cell_id
+from k8sedu.host.running_notebook import find_output_cell, find_shell, is_in_kernel
 
 COPIES = 2
 UNPACK = """
@@ -41,11 +40,10 @@ class SharedScripts:
 
     def begin_lesson(self) -> None:
         """Share the scripts from now on, except in Colab, where each output is its own page."""
-        shell = _find_ipython_shell()
-        if "google.colab" in sys.modules or not hasattr(shell, "kernel"):
+        if "google.colab" in sys.modules or not is_in_kernel():
             return
         self._cells = defaultdict(set)
-        png = shell.display_formatter.formatters["image/png"]
+        png = find_shell().display_formatter.formatters["image/png"]
         png.for_type_by_name("k8sedu.stage.plots.charts", "Chart", lambda _: None)
 
     def choose_script_element(self, script: str, function: str) -> str:
@@ -53,7 +51,7 @@ class SharedScripts:
         if self._cells is None:
             return script
         cells = self._cells[function]
-        cell = _find_permanent_cell()
+        cell = find_output_cell()  # the picture that an answer reveals may be replaced
         if cell and len(cells) < COPIES:
             cells.add(cell)
         call = f"<script>window.{function}?.()</script>"
@@ -66,21 +64,6 @@ def _compress_script(element: str) -> str:
     code = element.partition(">")[2].removesuffix("</script>")
     packed = base64.b64encode(gzip.compress(code.encode(), mtime=0)).decode()
     return f'<script type="module">{UNPACK.replace("PACKED", packed)}</script>'
-
-
-def _find_permanent_cell() -> str:
-    """Return the running cell, or an empty string if the output may be replaced or never shown,
-    like the picture that an answer reveals.
-    """
-    shell = _find_ipython_shell()
-    request = shell.get_parent() or {}
-    if request.get("msg_type") != "execute_request" or hasattr(shell.display_pub, "outputs"):
-        return ""
-    return cell_id() or str(request["msg_id"])
-
-
-def _find_ipython_shell() -> Any:
-    return getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)()
 
 
 SCRIPTS = SharedScripts()

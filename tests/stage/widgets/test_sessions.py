@@ -14,9 +14,10 @@ import IPython
 import pytest
 
 from k8sedu import borg, docker, etcd, kube, mesos, raft, set_defaults, use_defaults
+from k8sedu.host.running_notebook import cell_id
 from k8sedu.stage import Explorer
 from k8sedu.stage.widgets import explore
-from k8sedu.stage.widgets.sessions import FILE, Session, cell_id
+from k8sedu.stage.widgets.sessions import FILE, Session
 from k8sedu.web.live.laboratories import _open_and_verify, _replay_recipe, open_from_recipe
 
 Shown = Callable[[Explorer], Explorer]

@@ -21,6 +21,7 @@ from k8sedu import kube
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.judging import choose_translation, shown
 from k8sedu.homework.judges.kubectl.shops import shop_of
+from k8sedu.host.running_notebook import find_shell
 from k8sedu.kube.rest.messages import Request
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.sim.faults import Fault
@@ -77,11 +78,7 @@ def hand_in(served: ServedCluster, given: Mapping[str, Any]) -> None:
     """
     text = lines_of(served, given)
     answer = f"session = {text!r}" if "'''" in text else f"session = r'''\n{text}\n'''"
-    try:
-        from IPython import get_ipython  # graders need no notebook
-    except ImportError:
-        get_ipython = None
-    shell = get_ipython() if get_ipython is not None else None
+    shell = find_shell()
     if shell is not None:
         shell.set_next_input(answer, replace=True)
     print(answer)  # noqa: T201  # a notebook shows it
