@@ -23,6 +23,7 @@ from k8sedu.host.format_numbers import report_unsaved
 from k8sedu.host.running_notebook import cell_id, find_user_names, follow_cells
 from k8sedu.language import Words, language
 from k8sedu.stage.widgets.shared_scripts import SCRIPTS
+from k8sedu.stage.widgets.turns import takes_turn
 
 if TYPE_CHECKING:
     from k8sedu.course.source import Source
@@ -60,6 +61,7 @@ def speak(folder: Path | None = None) -> str:
     return language("zh") if lesson_folder.name == "zh" else language()
 
 
+@takes_turn
 def begin(
     lesson: str, *, language: str | None = None, source: str | Path | None = None, edition: int = 1
 ) -> None:
@@ -142,6 +144,7 @@ def instruct(name: str) -> None:
     Card("instruction", {"heading": heading, "text": text}, plain=plain, state={}).show()
 
 
+@takes_turn
 def ask(
     text: str,
     *,
@@ -173,6 +176,7 @@ def ask(
     return question
 
 
+@takes_turn
 def task(
     text: str,
     check: Check,
@@ -271,6 +275,7 @@ def freeze(player: Player, title: str, caption: str, time_us: float | None = Non
     return player.edit(steps={number}, title=title, captions={number: caption})
 
 
+@takes_turn
 def finish() -> None:
     """Show the reader's score and the next lesson on their path. The lesson is marked as finished
     as soon as its questions are answered and its tasks solved. Those below this call are optional.

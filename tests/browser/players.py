@@ -69,7 +69,11 @@ def live(watched: Watched) -> None:
     watched.page.evaluate(f"""() => {{
             const player = {PLAYER};
             player.model.set("live", true);
-            player.model.send = (message) => (window.sent = message);
+            window.replies = [];
+            player.model.send = (message) => new Promise((reply) => {{
+                window.sent = message;
+                replies.push(reply);
+            }});
             player.furnish();
             player.settle();
         }}""")
@@ -88,10 +92,15 @@ def answer(watched: Watched, film: Document) -> None:
         f"""(film) => {{
             {PLAYER}.model.set("document", film);
             {PLAYER}.replace();
-            {PLAYER}.onMessage({{ done: true }});
         }}""",
         encode(film),
     )
+    reply(watched)
+
+
+def reply(watched: Watched, **content: Any) -> None:
+    """Answer the oldest open request, if there is one."""
+    watched.page.evaluate("(content) => window.replies?.shift()?.(content)", content)
 
 
 def show_card(watched: Watched, card: dict[str, Any]) -> None:

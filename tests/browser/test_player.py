@@ -420,9 +420,7 @@ def test_controls_ask_python(watch: Watch, film: Path) -> None:
 
 
 def test_python_knows_the_step_before_it_is_asked(watch: Watch, film: Path) -> None:
-    """An action while the film plays sends the step first. After the answer, Python would return
-    it, and the new film would go back to this step and stop.
-    """
+    """An action while the film plays sends the step first, so that a task judges that step."""
     watched = opened(watch, film)
     live(watched)
     watched.page.evaluate(f"""() => {{

@@ -6,7 +6,19 @@ import pytest
 
 from browser.chromium import Watched
 from browser.lanes import lanes
-from browser.players import HOME, PLAYER, Watch, answer, at_rest, box_of, go, index, playing, sent
+from browser.players import (
+    HOME,
+    PLAYER,
+    Watch,
+    answer,
+    at_rest,
+    box_of,
+    go,
+    index,
+    playing,
+    reply,
+    sent,
+)
 
 pytestmark = pytest.mark.needs("chromium")
 
@@ -95,7 +107,7 @@ def test_a_handle_is_dragged_to_its_nearest_stop(watch: Watch) -> None:
     assert watched.page.evaluate("window.sent") is None
     mouse.up()
     assert sent(watched) == ("when", 600_000)
-    watched.page.evaluate(f"{PLAYER}.onMessage({{ error: 'Too late.' }})")
+    reply(watched, error="Too late.")
     assert middle(watched, "fault/300000")[0] == pytest.approx(x, abs=1)
 
 

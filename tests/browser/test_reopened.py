@@ -68,7 +68,7 @@ def test_a_laboratory_says_that_its_kernel_is_gone(in_lab: Callable[..., Watched
     ).page
     page.evaluate("() => jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart()")
     page.get_by_role("button", name="client request").click()
-    page.get_by_text("Choose Run All").wait_for()
+    page.get_by_text("choose Run All to continue").wait_for()
 
 
 def test_players_in_a_row_share_it_and_their_clock(in_lab: Callable[..., Watched]) -> None:

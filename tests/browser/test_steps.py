@@ -11,7 +11,7 @@ import pytest
 
 from browser.chromium import Lab, Watched
 from browser.test_predictions import SLOW_MS, reopened
-from k8sedu.course.steps.card import Card, widget_script
+from k8sedu.course.steps.card import Card
 from k8sedu.course.steps.forms import form_of
 from k8sedu.course.steps.markup import parts
 
@@ -113,18 +113,28 @@ def test_a_task_sees_the_next_cell(in_lab: Callable[..., Watched]) -> None:
     watched.no_failed_requests()
 
 
-WIDGET = """async ([script, card]) => {
-    const values = { key: "score", card, state: {} }, listeners = {};
+WIDGET = """async (values) => {
+    const listeners = {}, stamp = values.k8sedu_stamp;
+    window.update = (name, change) => {
+        const versions = { ...values.k8sedu_stamp.versions };
+        versions[name] += 1;
+        values[name] = { ...values[name], ...change };
+        values.k8sedu_stamp = { ...stamp, number: Math.random(), versions };
+        listeners["change:k8sedu_stamp"]();
+    };
     window.model = {
         get: (name) => values[name],
-        set: (name, value) => ((values[name] = value), listeners[`change:${name}`]()),
         on: (event, listener) => (listeners[event] = listener),
-        save_changes: () => {},
+        send: ({ sender, number, request }) => {
+            update("state", request.change);
+            listeners["msg:custom"]({ sender, number, versions: values.k8sedu_stamp.versions });
+        },
     };
-    const module = await import(URL.createObjectURL(new Blob([script], { type: "text/javascript" })));
+    const module = await import(URL.createObjectURL(new Blob([values._esm], { type: "text/javascript" })));
+    module.default.initialize({ model });
     module.default.render({ model, el: document.body });
 }"""
-UPDATE = "(change) => model.set('card', { ...model.get('card'), ...change })"
+UPDATE = "(change) => update('card', change)"
 
 
 def test_a_late_update_keeps_the_focus_and_the_choice(browser: Any) -> None:
@@ -134,7 +144,7 @@ def test_a_late_update_keeps_the_focus_and_the_choice(browser: Any) -> None:
     content = {"title": "", "counts": [], "retry": "Retry", "questions": questions}
     card = Card("score", {**content, "missed": ["a", "c"]}, plain="", state={})
     with browser.new_page() as page:
-        page.evaluate(WIDGET, [widget_script(), card.card])
+        page.evaluate(WIDGET, card.get_state())
         page.evaluate(UPDATE, {"missed": ["a", "b"]})
         page.get_by_role("button", name="Retry").press("Enter")
         assert page.evaluate("model.get('state').queue") == ["a", "b"]

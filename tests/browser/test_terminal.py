@@ -6,7 +6,7 @@ import pytest
 
 from browser.chromium import Watched
 from browser.lanes import lanes
-from browser.players import PLAYER, Watch, answer, playing, sent
+from browser.players import Watch, answer, playing, reply, sent
 from k8sedu.stage.animation.document import Document, Prompt
 
 pytestmark = pytest.mark.needs("chromium")
@@ -86,7 +86,7 @@ def test_each_command_gets_its_own_output(prompt: Watched) -> None:
     answer(prompt, printing("first"))
     answer(prompt, printing("second"))
     enter(prompt, "b")
-    prompt.page.evaluate(f"{PLAYER}.onMessage({{ done: true }})")
+    reply(prompt)
     enter(prompt, "c")
     answer(prompt, printing("third"))
     answer(prompt, printing("third"))

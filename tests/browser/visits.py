@@ -19,11 +19,7 @@ FIND_LAB = """(cell) => {
         if (keys?.includes(key)) return [(home.dataset.lab = keys[0]), keys.indexOf(key)];
     }
 }"""
-SEND = """({ k8sedu: player }, event) => new Promise((done) => {
-    const hear = (message) => (player.model.off("msg:custom", hear), done(message.error));
-    player.model.on("msg:custom", hear);
-    player.model.send(event);
-})"""
+SEND = "async ({ k8sedu: player }, event) => (await player.model.send(event)).error"
 WATCH_TO_THE_END = """async ({ k8sedu: player }) => {
     if (player.clock.playing) player.seek(() => player.clock.jump(player.clock.last));
     for (const _ of [1, 2]) await new Promise(requestAnimationFrame);

@@ -1,6 +1,7 @@
 // A JupyterLab extension that runs a lesson from question to question. launch.py builds it, without a bundler.
 // A cell runs by itself only in a recognized lesson, and only if its id and its code are those that launch.py lists.
 
+import { Drops } from "./drops.js";
 import { addSkipLink } from "./onward.js";
 import { Place } from "./place.js";
 import { recognizeLesson } from "./recognition.js";
@@ -161,6 +162,7 @@ class Lesson {
     this.place = new Place(panel);
     panel.addClass("k8sedu-lesson");
     this.sharing = new KernelSharing(panel.sessionContext, () => this.later());
+    this.drops = this.followDrops();
     panel.content.node.lang = this.words.lang; // the toolbar keeps the language of Jupyter
     this.followCells();
     this.followRuns();
@@ -254,7 +256,10 @@ class Lesson {
     else if (!this.importPath) this.setImportPath(WITHOUT_FOLDER);
     try {
       // `execute` reads the code before its first `await`, so it sends the code that `next` has just compared.
-      const reply = await this.jupyter.CodeCell.execute(cell, this.panel.sessionContext);
+      const execute = () => this.jupyter.CodeCell.execute(cell, this.panel.sessionContext);
+      const { count } = this.drops;
+      let reply = await execute();
+      if (count !== this.drops.count && this.isOriginal(cell)) reply = await execute(); // outputs may be missing
       if (!reply || reply.content.status === "ok") this.ran.add(cell);
       else if (!this.restoreAbove(cell)) this.failed.add(cell);
       this.readMarks(cell);
@@ -290,9 +295,9 @@ class Lesson {
    * Keep the notebook's folder off Python's path until the reader runs a cell. The kernel answers requests in order.
    * @param {string} code
    */
-  setImportPath(code) {
+  setImportPath(code, mayBeLost = false) {
     const kernel = this.panel.sessionContext.session?.kernel;
-    if (this.isNamed || !kernel || code === this.importPath) return;
+    if (this.isNamed || !kernel || !code || (code === this.importPath && !mayBeLost)) return;
     if (code === WITHOUT_FOLDER && this.sharing.isShared(kernel.id)) return; // the other notebook may import from there
     this.importPath = code;
     kernel.requestExecute({ code: `exec(${JSON.stringify(code)}, {})`, silent: true, store_history: false });
@@ -412,6 +417,17 @@ class Lesson {
       if (status.endsWith("restarting")) forget();
       else if (status === "idle" && !this.ran.size) this.later();
     }, panel);
+  }
+
+  followDrops() {
+    return new Drops(this.panel, {
+      listRunning: () => this.cells.filter((cell) => cell === this.running || this.queued.has(cell)),
+      dropped: () => this.setImportPath(this.importPath, true),
+      recovered: (lostCells) => {
+        for (const cell of lostCells) for (const cells of [this.ran, this.queued]) cells.delete(cell);
+        this.later();
+      },
+    });
   }
 
   draw() {

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.host.running_notebook import follow_cells, read_cell_id
 from k8sedu.markup.needed import assigned_names
+from k8sedu.stage.widgets.turns import takes_turn
 
 HIDDEN = re.compile(r"lessons\.(step|instruct)\(.*\)")
 """Matches the code of a lesson's hidden cells."""
@@ -38,6 +39,7 @@ class CellRuns:
         """Record each cell that the kernel runs from now on."""
         follow_cells("post_run_cell", self._record_run)
 
+    @takes_turn
     def _record_run(self, result: Any) -> None:
         if result is None:  # an interrupted cell may have no result
             return

@@ -2,8 +2,9 @@
 // without its kernel, the same card works on its own. `card` is what the lesson's author wrote, `state` what the reader has done.
 
 import { CARD_STYLE, authored, headParts, verdictBox } from "../../stage/js/cardparts.js";
+import { connect, connectionOf } from "../../stage/js/connection.js";
 import { recall, remember } from "../../stage/js/memory.js";
-import { surviveStall } from "../../stage/js/stall.js";
+import { TroubleNotice } from "../../stage/js/trouble.js";
 
 const h = (tag, attributes = {}, ...children) => {
   const element = document.createElement(tag);
@@ -220,21 +221,31 @@ function present(element, card, state) {
 }
 
 const cards = {
-  initialize: surviveStall,
-  render({ model, el }) {
-    const place = h("div"), key = model.get("key");
+  initialize: (widget) => connect(widget), // a page's script has no `connect`
+  render(widget) {
+    const { model } = connectionOf(widget.model), place = h("div"), key = model.get("key");
     (window.k8seduCards ??= new Set()).add(key); // the copy for readers without a kernel hides itself
-    const set = (change) => (model.set("state", { ...model.get("state"), ...change }), model.save_changes());
-    const show = () => {
-      draw(place, { card: model.get("card"), state: model.get("state"), set, key });
-      present(place, model.get("card"), model.get("state"));
+    const unconfirmed = new Set(); // the card shows a change at once, and takes it back if it cannot reach Python
+    const set = async (change) => {
+      unconfirmed.add(change);
+      show();
+      await model.send({ change });
+      unconfirmed.delete(change);
+      show();
     };
+    const show = () => {
+      const state = Object.assign({}, model.get("state"), ...unconfirmed);
+      draw(place, { card: model.get("card"), state, set, key });
+      present(place, model.get("card"), state);
+    };
+    const notice = new TroubleNotice(model.requests, { isChinese: () => model.get("card").lang?.startsWith("zh") ?? false, waits: () => false });
     model.on("change:state", show);
     model.on("change:card", show);
-    el.append(h("style", {}, CARD_STYLE + STYLE), place);
+    widget.el.append(h("style", {}, CARD_STYLE + STYLE), notice.style, place, notice.element);
     show();
     return () => {
       window.k8seduCards.delete(key);
+      notice.close();
       model.off("change:state", show);
       model.off("change:card", show);
     };

@@ -10,20 +10,22 @@ from __future__ import annotations
 import json
 import os
 import re
+from collections.abc import Callable
 from functools import cache
 from html import unescape
 from importlib.resources import files
 from typing import Any, Literal, TypeAlias
 
-import anywidget
 import traitlets
 
 from k8sedu.course.steps.forms import restore_latex
 from k8sedu.course.steps.predictions import display
 from k8sedu.course.steps.progress import Progress
 from k8sedu.language import Words, language_tag
-from k8sedu.stage.browser.source import FOLDER
+from k8sedu.stage.browser.source import CONNECTION_PARTS, FOLDER
+from k8sedu.stage.widgets.connection import ConnectedWidget
 from k8sedu.stage.widgets.front_end import extension_check
+from k8sedu.stage.widgets.reruns import CELL_WIDGETS
 from k8sedu.stage.widgets.shared_scripts import SCRIPTS
 
 Kind: TypeAlias = Literal["question", "answer", "instruction", "task", "score"]
@@ -66,7 +68,7 @@ WORDS = {
 }
 
 
-class Card(anywidget.AnyWidget):
+class Card(ConnectedWidget):
     """A question, an answer or a task on the screen.
 
     Args:
@@ -87,9 +89,11 @@ class Card(anywidget.AnyWidget):
         """Create the card; `show` displays it."""
         words = {name: text.in_() for name, text in WORDS.items()}
         card = {"kind": kind, "words": words, "lang": language_tag(), **content}
-        key = os.urandom(16).hex()  # in the first state, because `surviveStall` needs it
+        key = os.urandom(16).hex()  # in the first state, because `connect` needs it
         super().__init__(model_id=key, key=key, _esm=widget_script(), card=card, state=state)
         self.plain = plain
+        self.repeat_pictures: Callable[[], None] | None = None
+        """Displays the card's pictures again, after a browser has missed messages."""
         self._display_handle: Any = None
         self._is_in_lab = False
         self._extension_check = ""
@@ -108,6 +112,7 @@ class Card(anywidget.AnyWidget):
         if not Progress.is_on:  # while a page or a deck is built
             display(self._build_mime_bundle(), raw=True)
             return
+        CELL_WIDGETS.note_shown(self)
         self._is_in_lab = is_carried
         self._extension_check = extension_check()
         self._script = SCRIPTS.choose_script_element(PAGE_SCRIPT, "k8seduMountCards")
@@ -118,6 +123,16 @@ class Card(anywidget.AnyWidget):
         live = bundle[0] if isinstance(bundle, tuple) else bundle
         if WIDGET in live and not is_carried:
             display({WIDGET: live[WIDGET], "text/plain": ""}, raw=True)
+
+    def _handle_browser_message(
+        self, _widget: object, content: dict[str, Any], _buffers: object
+    ) -> None:
+        self.change(**content["change"])
+
+    def _repeat_outputs(self) -> None:
+        if self.repeat_pictures is not None:
+            self.repeat_pictures()
+        self._update_html()
 
     def _update_html(self) -> None:
         """Update the HTML version, which is saved with the notebook, to match the widget."""
@@ -160,15 +175,11 @@ def text_of(html: str) -> str:
     return re.sub(r"\s*\n\s*", "\n", unescape(text)).strip()
 
 
-def _bundle_script() -> str:
+def _bundle_script(*parts: str) -> str:
     """Return the cards' style and JavaScript as one script, without comments and imports."""
     folder = files("k8sedu.course.steps")
-    scripts = (
-        FOLDER / "cardparts.js",
-        FOLDER / "memory.js",
-        FOLDER / "stall.js",
-        folder / "card.js",
-    )
+    shared = (FOLDER / f"{name}.js" for name in ("cardparts", "memory", *parts))
+    scripts = (*shared, folder / "card.js")
     lines = "".join(script.read_text(encoding="utf-8") for script in scripts).splitlines()
     code = "\n".join(
         line.removeprefix("export ")
@@ -181,7 +192,7 @@ def _bundle_script() -> str:
 @cache
 def widget_script() -> str:
     """Return the module for the live widget."""
-    return f"{_bundle_script()}\nexport default cards;\n"
+    return f"{_bundle_script(*CONNECTION_PARTS)}\nexport default cards;\n"
 
 
 @cache

@@ -85,6 +85,10 @@ class LabCards:
         self._current_index = next(unfinished, len(self.posed) - 1)
         self._show_current()
 
+    def unfollow(self, card: Card) -> None:
+        """Stop showing the changes of a card. It would otherwise keep this lab in memory."""
+        card.unobserve(self._show_current, "state")
+
     def __call__(self, message: dict[str, Any]) -> None:
         """Carry out what the reader does on the card."""
         exercise = self.current
@@ -100,7 +104,7 @@ class LabCards:
                 card.change(skipped=True)
             case "next":
                 self._current_index = (self._current_index + 1) % len(self.posed)
-                self._show_current()
+        self._show_current()
 
     def _show_current(self, _change: object = None) -> None:
         self._lab.card = view_of(self.posed, self._current_index)

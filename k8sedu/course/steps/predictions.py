@@ -24,6 +24,7 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import read_progress, write_whole
 from k8sedu.language import Words, plural
+from k8sedu.stage.widgets.turns import takes_turn
 
 Text: TypeAlias = str | tuple[str, str]
 """One text for both languages, or a pair in English and Chinese."""
@@ -102,6 +103,7 @@ class Memory:
             answer = tuple(answer)
         return answer if _is_answer(question, answer) else None
 
+    @takes_turn
     def keep(self, question: Question, answer: Answer | None) -> None:
         """Store an answer; None deletes it."""
         try:

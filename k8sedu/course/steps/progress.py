@@ -34,6 +34,7 @@ from k8sedu.course.steps.answer_migration import (
     similarity,
 )
 from k8sedu.host.files import read_progress, write_whole
+from k8sedu.stage.widgets.turns import takes_turn
 
 FILE = ".k8sedu-progress.json"
 FORMAT = 2
@@ -131,6 +132,7 @@ class Progress:
     def _read_entry(self) -> dict[str, Any]:
         return dict(read(self.folder).get(self.lesson, {}))
 
+    @takes_turn
     def _update_entry(self, **change: Any) -> None:
         """Store these keys of the lesson's entry, and the current wordings, if that is possible."""
         if not self.is_on or not self.lesson:

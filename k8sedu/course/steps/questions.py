@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from k8sedu.course.steps.card import Card
@@ -26,6 +27,7 @@ from k8sedu.course.steps.progress import Progress
 from k8sedu.host.running_notebook import cell_id, count_executions
 from k8sedu.language import Words
 from k8sedu.stage.widgets.player import Player
+from k8sedu.stage.widgets.turns import takes_turn
 
 if TYPE_CHECKING:
     from k8sedu.course.steps.tasks import Task
@@ -134,6 +136,7 @@ class Question:
         for listener in self.listeners:
             listener()
 
+    @takes_turn
     def reveal(
         self, *shown: object, after: Task | None = None, holds: bool = True, **values: object
     ) -> None:
@@ -250,7 +253,8 @@ class Reveal:
         if self.is_due and not self.card.state.get("open"):
             pictures = self._render_pictures()
             outputs = [output for picture in pictures for output in capture_outputs(picture)]
-            fill_outputs(self.places, outputs)
+            self.card.repeat_pictures = partial(fill_outputs, self.places, outputs)
+            self.card.repeat_pictures()
             self._open_cards(pictures)
 
     def _open_cards(self, pictures: list[Any]) -> None:

@@ -27,7 +27,11 @@ class ResultPicture:
         """Reserve the picture's place in the current cell, and put the latest picture there."""
         if self.draw is not None:
             self._display_handles = reserve_outputs(1)
-            fill_outputs(self._display_handles, self._outputs)
+            self.send()
+
+    def send(self) -> None:
+        """Put the latest picture into its place."""
+        fill_outputs(self._display_handles, self._outputs)
 
     def redraw(self, value: object) -> None:
         """Replace the picture with that of a new value."""
@@ -37,12 +41,12 @@ class ResultPicture:
             self._outputs = capture_outputs(displayable(self.draw(value)))
         except Exception:  # a reader's value can be anything, and the card says what is wrong
             self._outputs = []
-        fill_outputs(self._display_handles, self._outputs)
+        self.send()
 
     def clear(self) -> None:
         """Remove the picture, which would now show an earlier attempt."""
         self._outputs = []
-        fill_outputs(self._display_handles, self._outputs)
+        self.send()
 
     def find_problem(self, solution: object) -> str:
         """Return why a right value cannot be drawn. Readers never see this error, so its author

@@ -104,6 +104,7 @@ class Task:
         attempt could not be run.
         """
         self.result = ResultPicture()
+        self.card.repeat_pictures = self.result.send
         self.slide: Callable[[Any], object] | None = None
         """Draws the solution for a deck."""
         self.names = find_user_names()
@@ -166,6 +167,7 @@ class Task:
             self._subject.listeners.remove(self._after_action)
             if isinstance(self._subject, Explorer):
                 self._subject.unobserve(self._after_playhead_move, "step")
+                LabCards.of(self._subject).unfollow(self.card)
 
     def show(self) -> None:
         """Display the task, and check it after each action or each cell."""

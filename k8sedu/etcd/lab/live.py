@@ -24,6 +24,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from threading import RLock
 from typing import Any, cast
 
 from k8sedu.etcd.api import KeyValue
@@ -64,6 +65,8 @@ class LiveStorePlayer(Player):
 
     def __init__(self, frame: Frozen, url: str) -> None:
         """Start with the current store."""
+        # The server's threads draw while they hold its lock, so they must not wait for a lab.
+        self._turn = RLock()
         self._frame = frame
         start = Words(
             f"**While this notebook runs, {url} serves requests:** try it with curl.",

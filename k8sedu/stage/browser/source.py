@@ -43,7 +43,6 @@ MODULES = (
     "keysteps",
     "task",
     "column",
-    "patches",
     "kernel",
     "keys",
     "camera",
@@ -59,9 +58,11 @@ MODULES = (
     "talk",
     "player",
 )
-LAB_PARTS = ("scriptbox", "running")
-LIVE_PARTS = (*LAB_PARTS, "memory", "python", "pages", "links", "cells", "live")
-WIDGET_PARTS = ("stall", "stretches", *LAB_PARTS)
+LAB_PARTS = ("patches", "scriptbox", "running", "linked")
+REQUEST_PARTS = ("requests", "trouble")
+CONNECTION_PARTS = (*REQUEST_PARTS, "stall", "mirror", "jupyter", "connection")
+LIVE_PARTS = (*REQUEST_PARTS, *LAB_PARTS, "memory", "python", "pages", "links", "cells", "live")
+WIDGET_PARTS = (*CONNECTION_PARTS, *LAB_PARTS, "stretches", "widget")
 FOLDER = files("k8sedu.stage") / "js"
 LAST_COMMENT = re.compile(r"(?<=[;{,]) // .*")
 """A comment at the end of a line of code, as in `let x = 1; // why`."""
@@ -98,9 +99,7 @@ def module() -> str:
     """Return the module for the live widget, which exports `{initialize, render}`."""
     parts = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in WIDGET_PARTS)
     parts = re.sub(r"^import .*\n|^export ", "", parts, flags=re.MULTILINE)
-    render = "(view) => player.render(view, Stretches, RunningLab)"
-    default_export = f"export default {{ render: {render}, initialize: surviveStall }};"
-    return f"{_bundle_player()}\n{parts}\n{default_export}\n"
+    return f"{_bundle_player()}\n{parts}\nexport default playerWidget;\n"
 
 
 @cache

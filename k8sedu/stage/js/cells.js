@@ -42,7 +42,7 @@ const showCell = (element, place) => {
     keep(false);
     for (const id of posing?.outputs ?? []) document.getElementById(id).hidden = true; // they belong to the original code
     for (const task of posing?.tasks ?? []) SHOWN.verdict({ key: task.key, state: { verdict: null } });
-    cell.question = { ask: message, done: () => (settle(), keep(true)), end: (why) => settle(cellWord(why)) };
+    cell.question = { isCell: true, ask: message, done: () => (settle(), keep(true)), end: (why) => settle(cellWord(why)) };
     running();
     askPython(cell.question);
   };

@@ -10,7 +10,7 @@ const model = {
   on: (kind, listener) => ((heard[kind] ??= []).push(listener)),
   off: () => {},
   save_changes: () => {},
-  send: () => {},
+  send: () => ({}),
 };
 
 let version = "";

@@ -1,30 +1,28 @@
-// Talking with Python: what the reader does goes there, another film or a word comes back.
+// Talking with Python: what the reader does goes there, another film or a word comes back. A reply comes after its film.
 
 import { download } from "./parts.js";
 
-export function ask(player, question) {
-  const { clock, model, root } = player, isPlaying = clock.playing;
-  clock.stand();
-  player.terminal.asked();
-  player.settled(); // before the question: Python would send this place back after its answer, and the new film would stop there
+export async function ask(player, question) {
+  const isPlaying = player.clock.playing;
+  player.clock.stand();
+  player.settled();
   player.run();
-  root.setAttribute("aria-busy", "true");
-  const place = { time_us: Math.round(clock.time), step: player.wholeStep, is_playing: isPlaying };
-  const gone = () => receive(player, { error: player.word("gone") });
-  hasKernel(model).then((has) => (has ? model.send({ ...question, ...place }) : setTimeout(gone))); // after this click, which closes boxes
+  receive(player, await request(player, question, "action", isPlaying));
 }
 
-// After a restart of the kernel, what is sent gets lost without a word.
-export async function hasKernel(model) {
-  const manager = model.widget_manager;
-  return !manager || manager.get_model(model.get("key")).then((whole) => whole.comm_live !== false, () => false);
+// Send a question with the place in the film, and return the reply.
+export async function request(player, question, kind, isPlaying = player.clock.playing) {
+  const { clock, model, root } = player, isAction = kind === "action";
+  if (isAction) (player.lastAction = question), root.setAttribute("aria-busy", "true");
+  const reply = await model.send({ ...question, time_us: Math.round(clock.time), step: player.wholeStep, is_playing: isPlaying }, kind);
+  const hasFailed = Boolean(reply.error || reply.is_gone);
+  if (player.lastAction === question) root.removeAttribute("aria-busy");
+  if (isAction) player.terminal.done(question, hasFailed);
+  if (isAction && hasFailed) player.handles.putBack();
+  return reply;
 }
 
-export function receive(player, message) {
-  player.root.removeAttribute("aria-busy");
-  if (message.done || message.error) player.terminal.done(!message.done);
-  if (message.error) player.handles.putBack();
-  if (!player.lab?.receive(message) && message.error) player.boxes.tell(message.error);
-  if (message.ticket) player.longRun.receive(message);
-  if (message.html) download(message.html, message.name);
+export function receive(player, reply) {
+  if (reply.error) player.boxes.tell(reply.error);
+  if (reply.html) download(reply.html, reply.name);
 }

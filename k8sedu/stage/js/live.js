@@ -40,21 +40,31 @@ const showFilm = (key, element, state) => {
     if (state.live) model.hear("state", { live: false, remark: "asleep", card: {}, document: state.document });
     returnCards(posing);
   };
+  const post = (message) => {
+    isTouched ||= Boolean(message);
+    const done = () => message?.request?.card && element.lastElementChild.k8sedu.settle(); // no new film replaces the caption of `wait`
+    const end = (why) => {
+      if (why === "asleep") sleep();
+      model.hear("message", { sender: message?.sender, number: message?.number, error: why === "asleep" ? "" : told(why) });
+    };
+    askPython({ isIdle: !message, ask: () => [key, state.recipe, state.step, message, posingOf(element)], done, end });
+  };
+  const requests = new Requests({ post, diagnose: () => (running && waiting[0].isCell ? "page_busy" : "") });
   const model = {
     get: (name) => state[name],
     set: (name, value) => (state[name] = value),
     on: (name, ear) => (ears[name] = [...(ears[name] ?? []), ear]),
     off: (name, ear) => (ears[name] = (ears[name] ?? []).filter((one) => one !== ear)),
-    save_changes: () => posing && (isTouched || state.recipe !== posing.opening) && model.send(null), // the step goes along with each question, and a task judges it
-    send: async (question) => {
-      if (question?.save) return tell("msg:custom", { html: await pageWith(element, state), name: "k8sedu.html" });
-      if (question && question.control !== "extend") model.wait();
-      isTouched ||= Boolean(question);
-      const done = () => question?.card && element.lastElementChild.k8sedu.settle(); // no new film replaces the caption of `wait`
-      askPython({ isIdle: !question, ask: () => [key, state.recipe, state.step, question, posingOf(element)], done, end: (why) => (why === "asleep" ? sleep() : tell("msg:custom", { error: told(why) })) });
+    save_changes: () => posing && (isTouched || state.recipe !== posing.opening) && post(null), // the step goes along with each question, and a task judges it
+    send: async (question, kind) => {
+      if (question.save) return { html: await pageWith(element, state), name: "k8sedu.html" };
+      if (question.control !== "extend") model.wait();
+      return requests.send(question, kind);
     },
+    post,
+    requests,
     hear: (kind, content) => {
-      if (kind === "message") return tell("msg:custom", content);
+      if (kind === "message") return content.sender ? requests.hear(content) : tell("msg:custom", content);
       if (kind === "recipe" && posing) remember(["lab", posing.tasks[0].name], { opening: posing.opening, recipe: content });
       if (kind === "recipe") return void (state.recipe = content);
       if (kind === "refused") tellUnreadable();
@@ -70,7 +80,7 @@ const showFilm = (key, element, state) => {
   model.place = () => [key, state.recipe, state.step, posingOf(element)];
   if (state.live) model.link = () => linkTo({ laboratory: key, recipe: state.recipe, step: state.step });
   places.set(key, model);
-  player.render({ model, el: element }, undefined, RunningLab);
+  renderLinked(model, element);
   return model;
 };
 
@@ -86,9 +96,10 @@ const showLaboratory = async (element, place) => {
   if (earlier?.opening === recipe && earlier.recipe !== recipe) {
     model.set("step", element.lastElementChild.k8sedu.clock.index);
     model.set("recipe", earlier.recipe);
-    return void model.send({ resume: true });
+    model.wait();
+    return void model.post({ resume: true });
   }
-  if (!isMetered()) return void (window.requestIdleCallback ?? setTimeout)(() => model.send(null));
+  if (!isMetered()) return void (window.requestIdleCallback ?? setTimeout)(() => model.post(null));
   const size = h("p", { class: "remark k8sedu-size" });
   element.after(size);
   megabytes().then((number) => (size.textContent = told("size").replace("{}", number)));

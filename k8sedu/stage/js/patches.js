@@ -10,7 +10,7 @@
  * @property {(name: string, value: any) => void} set
  * @property {(name: string, listener: Listener) => void} on
  * @property {(name: string, listener: Listener) => void} off
- * @property {(message: object) => void} send
+ * @property {(message: object, kind?: import("./requests.js").Kind) => any} send
  * @property {() => void} save_changes
  */
 
@@ -51,14 +51,14 @@ export function withPatches(model) {
   const listeners = new Set();
   let isAsking = false;
 
-  /** @param {object} message */
-  const send = (message) => model.send({ ...message, is_phone: innerWidth < PHONE_PX, can_patch: "edition" in film });
+  /** @type {Model["send"]} */
+  const send = (message, kind) => model.send({ ...message, is_phone: innerWidth < PHONE_PX, can_patch: "edition" in film }, kind);
 
   /** @param {"missed" | "phone"} reason */
   const askForWhole = (reason) => {
     if (isAsking) return;
     isAsking = true;
-    send({ whole: reason });
+    send({ whole: reason }, "background");
   };
 
   // A kernel draws the arrangement for a phone only when there is one.

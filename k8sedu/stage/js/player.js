@@ -18,7 +18,6 @@ import { KeySteps } from "./keysteps.js";
 import { Layout } from "./layout.js";
 import { GLIDE_MS, Stage, svg } from "./paint.js";
 import { h, sentence } from "./parts.js";
-import { withPatches } from "./patches.js";
 import { Pointing } from "./pointing.js";
 import { Scrubber } from "./scrubber.js";
 import { Spotlight } from "./spotlight.js";
@@ -175,6 +174,7 @@ export class Player {
     this.transport.fill();
     this.controls.fill();
     this.longRun.fill();
+    this.notice?.show();
     this.layout.measure();
   }
 
@@ -326,6 +326,7 @@ export class Player {
   // ---- one picture after the other
 
   run() {
+    if (this.gone.signal.aborted) return; // a reply can arrive after the view was closed
     if (this.request === undefined) this.before = undefined;
     this.request ??= requestAnimationFrame((now) => this.frame(now));
   }
@@ -512,7 +513,6 @@ export class Player {
 
   // Another run under the reader's eyes: the instant stays, shapes of the same id glide to their new state.
   replace() {
-    this.root.removeAttribute("aria-busy");
     this.film = this.stage.film = this.decoded();
     const playsOn = this.lab?.panel && this.lab.takeFilm();
     if (!this.lab?.panel) this.clock.replace(this.film), this.curtain.forget();
@@ -553,7 +553,7 @@ export default {
       film.hidden = true;
       removeSteps(film);
     }
-    const player = new Player(withPatches(model), home, LongRun, Lab);
+    const player = new Player(model, home, LongRun, Lab);
     showOnArrival(home);
     joinTalk(player);
     return () => { // a reopened notebook must show its saved copies of the film and the cards

@@ -1,7 +1,7 @@
 // Time in a lab on a simulation (see script_lab.py). While the lab plays, this asks Python for more of the run before the film ends.
 // Extensions and drags wait until Python has answered everything, so they never pile up before the user's own cell.
 
-import { hasKernel, receive } from "./kernel.js";
+import { receive, request } from "./kernel.js";
 import { ScriptBox } from "./scriptbox.js";
 
 /** @import { Player, Reply } from "./types.js" */
@@ -17,7 +17,7 @@ export class RunningLab {
   constructor(player) {
     this.player = player;
     this.box = new ScriptBox(player);
-    /** What Python has not answered yet, the oldest first. @type {{question: Question, holds: boolean}[]} */
+    /** What Python has not answered yet, and whether the picture waits for it. @type {{holds: boolean}[]} */
     this.unanswered = [];
     /** The latest value of each slider that has moved since it was last sent. @type {Map<string, Question>} */
     this.moves = new Map();
@@ -94,8 +94,6 @@ export class RunningLab {
     const { player } = this;
     if (question.control !== this.dragged) this.endDrag();
     if (!this.isRunning) player.clock.stand();
-    player.terminal.asked();
-    player.root.setAttribute("aria-busy", "true");
     this.roundTime();
     this.send(question, true);
     player.run();
@@ -159,34 +157,30 @@ export class RunningLab {
    * @param {boolean} holds
    */
   async send(question, holds = false) {
-    const { player } = this;
-    const { clock, model } = player;
-    this.unanswered.push({ question, holds });
+    const asked = { holds };
+    this.unanswered.push(asked);
     this.reportStep();
-    const place = { time_us: Math.round(clock.time), step: player.wholeStep, is_playing: clock.playing };
-    if (await hasKernel(model)) return model.send({ ...question, ...place });
-    this.unanswered = [{ question, holds }]; // the earlier questions were lost with the kernel
-    setTimeout(() => receive(player, { error: player.word("gone") })); // after this click, which closes boxes
+    const reply = await request(this.player, question, holds || question.is_same_drag ? "action" : "query");
+    this.unanswered.splice(this.unanswered.indexOf(asked), 1);
+    this.takeReply(question, reply);
   }
 
   /**
-   * Take Python's answer, and return whether its error has been shown.
+   * @param {Question} question
    * @param {Reply} reply
    */
-  receive(reply) {
-    // All views of a widget get every answer.
-    const answered = reply.done || reply.error ? this.unanswered.shift() : undefined;
-    if (!answered) return false;
-    const { control } = answered.question;
-    if (reply.error && control === "extend") this.player.clock.pause();
-    if (reply.error) this.endDrag();
-    if (reply.error) this.player.controls.fill();
-    if (reply.why) this.box.showExplanation(reply.why);
-    if (reply.examples) this.box.showExamples(reply.examples);
-    if (control === "script") this.box.showReply(reply.error);
+  takeReply({ control, value }, reply) {
+    const { player, box } = this;
+    const hasFailed = Boolean(reply.error || reply.is_gone);
+    if (reply.is_gone || (hasFailed && control === "extend")) player.clock.pause();
+    if (hasFailed) this.endDrag();
+    if (hasFailed) player.controls.fill();
+    if (reply.why) box.showExplanation(reply.why);
+    if (reply.examples) box.showExamples(reply.examples);
+    if (control === "script") box.showReply(hasFailed ? String(value) : "", reply.error);
+    else receive(player, reply);
     this.sendMove();
-    this.player.run();
-    return control === "script";
+    player.run();
   }
 
   /** Give the clock the next film, and return whether the lab plays on as before. */

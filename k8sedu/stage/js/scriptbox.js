@@ -239,13 +239,13 @@ export class ScriptBox {
 
   /**
    * A wrong line returns to the prompt, so that the reader can correct it.
+   * @param {string} refusedLine
    * @param {string} [error]
    */
-  showReply(error = "") {
+  showReply(refusedLine, error = "") {
     this.error.textContent = error;
-    if (!error) return;
-    this.input.value ||= this.typed.at(-1);
-    this.error.scrollIntoView({ block: "nearest" });
+    this.input.value ||= refusedLine;
+    if (error) this.error.scrollIntoView({ block: "nearest" });
   }
 
   /**

@@ -5,21 +5,18 @@ const unpack = async (text) => {
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).json();
 };
 
-const modelOf = (state, markup) => {
-  const listeners = [];
-  return {
-    get: (name) => state[name],
-    set: (name, value) => (state[name] = value),
-    on: (kind, listener) => kind === "msg:custom" && listeners.push(listener),
-    off: () => {},
-    save_changes: () => {},
-    send: () => {
-      const style = "body{margin:0}@media(prefers-color-scheme:dark){body{background:#111418}}";
-      const html = `<!doctype html><html><head><meta charset="utf-8"><title>k8sedu</title><style>${style}</style></head><body>${markup}</body></html>`;
-      for (const listener of listeners) listener({ html, name: "k8sedu.html" });
-    },
-  };
-};
+const modelOf = (state, markup) => ({
+  get: (name) => state[name],
+  set: (name, value) => (state[name] = value),
+  on: () => {},
+  off: () => {},
+  save_changes: () => {},
+  send: () => {
+    const style = "body{margin:0}@media(prefers-color-scheme:dark){body{background:#111418}}";
+    const html = `<!doctype html><html><head><meta charset="utf-8"><title>k8sedu</title><style>${style}</style></head><body>${markup}</body></html>`;
+    return { html, name: "k8sedu.html" };
+  },
+});
 
 // One film after the other, from the top of the page, with time to show each: on a slow telephone the first one is there early.
 const waitingFilms = [];

@@ -2,7 +2,7 @@
 // Steps, marks and the scrubber therefore work as in any other film. Only the widget contains this module.
 
 import { decodeFilm } from "./film.js";
-import { hasKernel } from "./kernel.js";
+import { receive } from "./kernel.js";
 import { KeySteps } from "./keysteps.js";
 import { h } from "./parts.js";
 
@@ -22,8 +22,8 @@ export class Stretches extends KeySteps {
     this.skims = h("input", { type: "checkbox", checked: true, style: "margin:0 .5em 0 0;vertical-align:middle" });
     this.label = h("label");
     this.status = h("span", { role: "status" });
-    /** The name of the request that the kernel has not answered yet. All views of a widget get every answer. */
-    this.ticket = "";
+    /** Whether the kernel has not answered the last request yet. */
+    this.isAsking = false;
     this.isKernelGone = false;
     this.isInUse = false;
     this.lastDrawn = 0;
@@ -49,7 +49,6 @@ export class Stretches extends KeySteps {
     const whole = this.player.model.get("document");
     /** @type {Outline | undefined} */
     const outline = whole.outline;
-    this.ticket = "";
     this.lastDrawn = 0;
     this.stageRows.clear();
     this.setWaiting(false);
@@ -139,26 +138,21 @@ export class Stretches extends KeySteps {
 
   /** Ask for one stretch at a time, so that a drag leaves no queue behind. */
   async requestNearby() {
-    const isAlive = await hasKernel(this.player.model);
-    const { clock, film, model } = this.player;
-    const step = NEARBY.map((distance) => clock.goal + distance).find((near) => film.frames[near]?.isGap);
-    if (step === undefined) return;
-    if (!isAlive) {
-      this.isKernelGone = true;
-      this.player.replace();
-    } else if (!this.ticket) {
-      this.ticket = String(Math.random());
-      model.send({ ticket: this.ticket, stretch: step, words: film.words.length, for_phone: Boolean(film.isPhone) });
-    }
-  }
-
-  /** @param {{ticket: string, stretch?: Record<string, any>}} answer without a stretch, it has an error, which the player shows */
-  receive({ ticket, stretch }) {
     const { player } = this;
-    if (ticket !== this.ticket) return;
-    this.ticket = "";
-    if (stretch) {
-      this.insert(stretch);
+    const { clock, film, model } = player;
+    const step = NEARBY.map((distance) => clock.goal + distance).find((near) => film.frames[near]?.isGap);
+    if (step === undefined || this.isAsking) return;
+    this.isAsking = true;
+    const reply = await model.send({ stretch: step, words: film.words.length, for_phone: Boolean(film.isPhone) }, "background");
+    this.isAsking = false;
+    receive(player, reply);
+    if (reply.is_gone) {
+      this.isKernelGone = true;
+      player.replace();
+    } else if (film !== player.film) {
+      player.run(); // the stretch is of the film before
+    } else if (reply.stretch) {
+      this.insert(reply.stretch);
       player.scrubber.fill();
       player.layout.measure();
       player.run();

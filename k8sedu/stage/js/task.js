@@ -3,6 +3,7 @@
 
 import { CARD_STYLE, VERDICT_SIGNS, authored, headParts, verdictBox } from "./cardparts.js";
 import { keepChildren } from "./children.js";
+import { receive } from "./kernel.js";
 import { h } from "./parts.js";
 
 /**
@@ -148,9 +149,14 @@ export class TaskCard {
       class: `task-choice ${shown}`,
       "data-part": `choice-${number}`,
       "aria-pressed": String(isChosen),
-      onclick: () => this.player.model.send({ card: "answer", choice: number }),
+      onclick: () => this.send({ card: "answer", choice: number }),
     };
     return h("button", attributes, authored("span", label), h("span", {}, VERDICT_SIGNS[shown] ?? ""));
+  }
+
+  /** @param {object} request */
+  async send(request) {
+    receive(this.player, await this.player.model.send(request));
   }
 
   /** @param {Card["buttons"][number]} button */
@@ -159,7 +165,7 @@ export class TaskCard {
       type: "button",
       class: isMain ? "strong" : "",
       "data-part": id,
-      onclick: () => this.player.model.send({ card: id }),
+      onclick: () => this.send({ card: id }),
     };
     return h("button", attributes, label);
   }

@@ -49,13 +49,28 @@ export class Terminal {
     else this.write();
   }
 
-  /** A new film has arrived. Its output belongs to the oldest command that waits, or else to a button or menu. */
+  /** A new film has arrived. While a command waits, only the reply shows whose output the film has. */
   answered() {
+    if (!this.entries.some(({ question }) => question)) this.print();
+  }
+
+  /**
+   * Python has finished an action, and its film has arrived.
+   * @param {object} question
+   * @param {boolean} hasFailed
+   */
+  done(question, hasFailed) {
+    const entry = this.entries.find((typed) => typed.question === question);
+    if (entry) entry.question = undefined;
+    if (!hasFailed) this.print(entry);
+  }
+
+  /** @param {Entry} [entry] the command of the film's output, unless a button or a menu has caused it */
+  print(entry) {
     const { control, entries } = this;
     if (!control) return;
     const output = this.output(control);
-    const entry = entries.find(({ isWaiting }) => isWaiting);
-    if (entry) Object.assign(entry, { output, hasFailed: control.failed, isWaiting: false });
+    if (entry) Object.assign(entry, { output, hasFailed: control.failed });
     else if (output.en && output.en !== this.printed) entries.push({ command: "", output, hasFailed: control.failed });
     if (control.value && !this.input.value && (entry || output.en !== this.printed)) this.offer(control.value);
     this.printed = output.en;
@@ -70,25 +85,6 @@ export class Terminal {
   offer(command) {
     this.input.value = command;
     this.input.setSelectionRange(0, command.length);
-  }
-
-  /**
-   * Python has finished a request. Its film may still be on the way, and if the film is the same as before, none comes.
-   * @param {boolean} hasFailed
-   */
-  done(hasFailed) {
-    const entry = this.entries.find(({ isDone }) => isDone === false);
-    if (!entry || !this.control) return;
-    entry.isDone = true;
-    if (!entry.isWaiting) return;
-    if (hasFailed) entry.isWaiting = false;
-    else Object.assign(entry, { output: this.output(this.control), hasFailed: this.control.failed });
-    this.write();
-  }
-
-  /** Another request begins, so the next film is not for a command that is done. */
-  asked() {
-    for (const entry of this.entries) entry.isWaiting &&= !entry.isDone;
   }
 
   /** @param {Control} control */
@@ -141,9 +137,10 @@ export class Terminal {
     if (!command || !this.control) return;
     this.input.value = "";
     this.recall = undefined;
-    this.entries.push({ command, isWaiting: true, isDone: false });
+    const question = { control: this.control.id, value: command };
+    this.entries.push({ command, question });
     this.write();
-    this.player.ask({ control: this.control.id, value: command });
+    this.player.ask(question);
   }
 
   /**

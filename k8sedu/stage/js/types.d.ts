@@ -5,6 +5,7 @@ import type { Curtain } from "./curtain.js";
 import type { Description } from "./description.js";
 import type { Handles } from "./handles.js";
 import type { Pointing } from "./pointing.js";
+import type { Kind } from "./requests.js";
 import type { RunningLab } from "./running.js";
 import type { Scrubber } from "./scrubber.js";
 import type { Terminal } from "./terminal.js";
@@ -21,15 +22,15 @@ export type Handle = { control: string; stops: [number, number][]; unit: string;
 
 /** A line of a lab's script (see script_panel.py). */
 export type ListedLine = [time: number, text: string, outcomes: [time: number, isFutile: boolean, text: string[]][], isFixed: boolean, isSetup: boolean];
-export type Reply = { done?: boolean; error?: string; examples?: string[]; why?: Record<string, [time: string, text: string][]> };
+export type Reply = { is_gone?: boolean; stretch?: Record<string, any>; error?: string; examples?: string[]; why?: Record<string, [time: string, text: string][]> };
 
-/** A command in the scrollback. It waits for its film, and is done when Python has said so. */
+/** A command in the scrollback. */
 export interface Entry {
   command: string;
   output?: { en: string; zh: string };
   hasFailed?: boolean;
-  isWaiting?: boolean;
-  isDone?: boolean;
+  /** The request that Python has not answered yet. */
+  question?: object;
   element?: HTMLElement;
 }
 
@@ -149,7 +150,7 @@ export interface Sprite {
 
 export interface Model {
   get(name: string): any;
-  send(message: object): void;
+  send(request: object, kind?: Kind): Promise<Reply>;
   link?: () => Promise<string>;
 }
 

@@ -31,7 +31,6 @@ export const WORDS = {
   promptKeys: ["Type a command and press Enter.  ↑ earlier commands  ↓ suggestions", "输入命令后按 Enter。↑ 历史命令  ↓ 建议的命令"],
   afresh: ["start afresh", "重新开始"],
   kept: ["Your previous actions were restored ({}). This button deletes them.", "上次的操作已恢复（{} 个）。此按钮会删除它们。"],
-  gone: ["The kernel was restarted and this run is gone. Choose Run All to continue.", "内核已重启，这次运行已丢失。请选择“全部运行”（Run All）以继续。"],
   keySteps: ["This long run shows only {} key steps out of {}. Run the notebook to see them all.", "这次运行很长，这里只显示 {} 个关键步骤（共 {} 步）。运行笔记本即可查看全部步骤。"],
   asleep: ["This is a recording: to change the run, choose Run All in the notebook.", "这是录像：想改变这次运行，请在笔记本中选择“全部运行”（Run All）。"],
   describe: ["describe the picture (D)", "用文字描述画面（D）"],

@@ -56,7 +56,7 @@ self.onmessage = async ({ data, ports: [unpacker] }) => {
     if (!hear) return tell("", "broken", String(error));
     if (error.pyodide_fatal_error) return tell("", "lost");
     const [key, , , question] = JSON.parse(data);
-    if (question) tell(key, "message", { error: String(error).trim().split("\n").pop() });
+    if (question) tell(key, "message", { sender: question.sender, number: question.number, error: String(error).trim().split("\n").pop() });
   }
   tell("", "answered");
 };

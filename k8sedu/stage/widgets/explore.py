@@ -19,7 +19,6 @@ from __future__ import annotations
 import json
 import os
 import sys
-import warnings
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -31,7 +30,7 @@ from typing import Any, Concatenate, ParamSpec, Self, TypeAlias, TypeVar, Unpack
 import traitlets
 
 from k8sedu.defaults import list_fallbacks, use_defaults
-from k8sedu.errors import K8sEduError
+from k8sedu.errors import K8sEduError, warn_user
 from k8sedu.host.files import write_whole
 from k8sedu.host.running_notebook import cell_id
 from k8sedu.language import Words, language
@@ -311,7 +310,7 @@ class Explorer(Player):
         page, problem = self._build_saved_page()
         write_whole(Path(path), page)
         if problem:
-            warnings.warn(f"{path} is only an animation: {problem}", stacklevel=2)
+            warn_user(f"{path} is only an animation: {problem}")
         return Path(path)
 
     def _build_saved_page(self) -> tuple[str, str]:

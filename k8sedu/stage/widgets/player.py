@@ -23,7 +23,6 @@ from itertools import takewhile
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar, ParamSpec, Unpack, cast
 
-import anywidget
 import traitlets
 
 from k8sedu.errors import K8sEduError
@@ -47,8 +46,10 @@ from k8sedu.stage.rendering.svg import film_strip, still
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.stage.signatures import add_period_options
+from k8sedu.stage.widgets.connection import ConnectedWidget
 from k8sedu.stage.widgets.front_end import extension_check
 from k8sedu.stage.widgets.redraws import close_at_next_redraw
+from k8sedu.stage.widgets.reruns import CELL_WIDGETS
 from k8sedu.stage.widgets.sentence import NO_RUN, Sentence
 from k8sedu.stage.widgets.shared_scripts import SCRIPTS
 from k8sedu.stage.widgets.showing import add_hint, show_player
@@ -90,7 +91,7 @@ body {{ margin: 0; background: #FFFFFF }}
 """
 
 
-class Player(anywidget.AnyWidget):
+class Player(ConnectedWidget):
     """A film that you can play, step through and save.
 
     >>> from k8sedu.stage import Circle, Frame, Scene
@@ -104,7 +105,7 @@ class Player(anywidget.AnyWidget):
     document = traitlets.Dict().tag(sync=True)
     patch = traitlets.Dict().tag(sync=True)
     """The change from the film before to `document`, which is then not sent again."""
-    step = traitlets.Int(0).tag(sync=True)
+    step = traitlets.Int(0).tag(sync=True, echo_update=False)
     live = traitlets.Bool(default_value=False).tag(sync=True)
     key = traitlets.Unicode().tag(sync=True)
     """The key with which the HTML version of the film detects that the widget works."""
@@ -135,8 +136,6 @@ class Player(anywidget.AnyWidget):
         # Sending a film draws all its frames, which a still or the short version does not need.
         self._is_unsent = self._can_wait and isinstance(document.frames, FramesOnDemand)
         super().__init__(model_id=key, key=key, step=first_step, layout=layout)
-        # The method is looked up late, because a lab can change its class.
-        self.on_msg(lambda *message: self._handle_browser_message(*message))  # noqa: PLW0108  # see above
         close_at_next_redraw(self)
         if self._is_unsent:
             send_before_export(self, Player._send_widget)
@@ -173,6 +172,7 @@ class Player(anywidget.AnyWidget):
         if self._is_unsent:
             self._is_unsent = False
             self.open()
+        CELL_WIDGETS.note_shown(self)
 
     def __dir__(self) -> list[str]:
         """List for the Tab key what users call, without the machinery of widgets."""
@@ -484,14 +484,18 @@ class Player(anywidget.AnyWidget):
             if "stretch" in content:
                 self._send_stretch(content)
         except K8sEduError as error:
-            self.send({"error": str(error), "ticket": content.get("ticket")})
+            self.send({"error": str(error)})
+
+    def _take_changes(self, changes: dict[str, Any]) -> None:
+        """Take the browser's step. A cell may have shortened the film in the meantime."""
+        super()._take_changes({"step": min(changes["step"], len(self.film.frames) - 1)})
 
     def _send_stretch(self, request: dict[str, Any]) -> None:
         step = _check_step(self.film, request["stretch"])
         stretch = encode_stretch(
             self.film, step, words=request["words"], for_phone=request["for_phone"]
         )
-        self.send({"ticket": request["ticket"], "stretch": stretch})
+        self.send({"stretch": stretch})
 
     def _build_download(self) -> dict[str, str]:
         """Return the file that the button "save" downloads."""

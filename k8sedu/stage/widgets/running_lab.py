@@ -101,12 +101,7 @@ class RunningLab(Explorer):
                 self.send({"error": str(error)})
             return
         change_count = self.history.change_count
-        try:
-            super().act(event)
-        except BaseException as error:
-            # After a bug or an interrupt, the browser would otherwise wait forever.
-            self.send({"error": f"{type(error).__name__}: {error}"})
-            raise
+        super().act(event)
         if self.history.change_count > change_count:
             self._last_change = event
 

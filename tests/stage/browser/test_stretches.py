@@ -40,9 +40,7 @@ def read_output(player):
 def ask_for(player, step):
     answers = []
     player.send = answers.append
-    player._handle_browser_message(
-        player, {"ticket": "a", "stretch": step, "words": 0, "for_phone": False}, []
-    )
+    player._handle_browser_message(player, {"stretch": step, "words": 0, "for_phone": False}, [])
     return answers[0]
 
 

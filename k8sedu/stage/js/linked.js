@@ -1,0 +1,29 @@
+// A player that has a Python to ask: in a notebook (widget.js), or in a live page (live.js). A saved page has none of this.
+
+import { withPatches } from "./patches.js";
+import player from "./player.js";
+import { RunningLab } from "./running.js";
+import { TroubleNotice } from "./trouble.js";
+
+/** @import { Model } from "./patches.js" */
+/** @import { Requests } from "./requests.js" */
+
+/**
+ * Show the player, and return it with the function that removes it.
+ * @param {Model & {requests: Requests}} model
+ * @param {HTMLElement} el
+ * @param {unknown} [LongRun]
+ */
+export function renderLinked(model, el, LongRun) {
+  const closePlayer = player.render({ model: withPatches(model), el }, LongRun, RunningLab);
+  const view = /** @type {any} */ (el.lastElementChild).k8sedu;
+  // A task's verdict waits for the step to arrive.
+  const waits = () => view.longRun.isWaiting || view.task.isShown;
+  view.notice = new TroubleNotice(model.requests, { isChinese: () => view.language === "zh", waits });
+  view.root.append(view.notice.style, view.notice.element);
+  const close = () => {
+    view.notice.close();
+    closePlayer();
+  };
+  return { view, close };
+}
