@@ -172,7 +172,6 @@ class Player(ConnectedWidget):
         if self._is_unsent:
             self._is_unsent = False
             self.open()
-        CELL_WIDGETS.note_shown(self)
 
     def __dir__(self) -> list[str]:
         """List for the Tab key what users call, without the machinery of widgets."""
@@ -442,6 +441,7 @@ class Player(ConnectedWidget):
     def _ipython_display_(self) -> None:
         """Show the film as HTML, and the live widget, which replaces it while there is a kernel."""
         self._send_widget()
+        CELL_WIDGETS.note_shown(self)
         if self._has_patches:  # a new view has missed them
             self.send_state("document")
         picture = self._draw_preview()

@@ -13,7 +13,6 @@ import gc
 import sys
 import threading
 import weakref
-from collections.abc import Iterable
 from typing import Any, NamedTuple
 
 from k8sedu.host.running_notebook import find_shell, follow_cells, read_cell_id
@@ -21,6 +20,8 @@ from k8sedu.stage.widgets.turns import takes_turn
 
 NO_CELL = ""
 """Stands for an output that may stay on the screen for good."""
+BATCH = 10
+"""How many cards and animations wait for one collection, which takes a tenth of a second."""
 
 
 class ShownRun(NamedTuple):
@@ -38,6 +39,8 @@ class CellWidgets:
         """Begin without widgets."""
         self._runs: dict[str, ShownRun] = {}
         self._known_ids: set[str] = set()
+        self._held_ids: set[str] = set()
+        """The widgets that the last collection has tried to release."""
         self._new: list[tuple[int, str]] = []
         """The thread and the id of each widget that was shown since a cell began or ended."""
 
@@ -67,7 +70,15 @@ class CellWidgets:
         if earlier.result_number not in (None, number):
             _forget_result(earlier.result_number)
         if earlier.widget_ids:
-            _release(self._known_ids.difference(*(run.widget_ids for run in self._runs.values())))
+            self._release_unshown()
+
+    def _release_unshown(self) -> None:
+        widgets = _find_open_widgets()
+        unshown_ids = self._known_ids.difference(*(run.widget_ids for run in self._runs.values()))
+        has_lab = any(getattr(widgets.get(name), "live", False) for name in unshown_ids)
+        if has_lab or len(unshown_ids - self._held_ids) >= BATCH:
+            _release(unshown_ids)
+            self._held_ids = unshown_ids
 
     def _take_new_ids(self) -> set[str]:
         """Return the widgets that this thread has shown, and the new boxes around any widget."""
@@ -88,13 +99,11 @@ class CellWidgets:
         kept = self._runs.get(NO_CELL, ShownRun())
         self._runs[NO_CELL] = ShownRun(kept.widget_ids | widget_ids)
 
-    def _find_ids_in(self, result: object) -> set[str]:
+    def _find_ids_in(self, result: Any) -> set[str]:
         """Return the known widgets in a result, such as a lab, a box or a pair of labs."""
-        values: Iterable[object] = [result]
+        values = result.values() if type(result) is dict else [result]
         if type(result) in (list, tuple):
-            values = result  # type: ignore[assignment]  # the line above has checked its type
-        elif type(result) is dict:
-            values = result.values()
+            values = result
         return self._known_ids & {name for value in values for name in _list_tree_ids(value)}
 
 

@@ -1,0 +1,147 @@
+"""A student finishes lesson 1 in a real JupyterLab, while the connection keeps dropping."""
+
+import os
+import threading
+from contextlib import contextmanager
+from itertools import cycle
+
+import pytest
+from support.moves import answer_to
+
+from browser.chromium import PATIENCE_MS, open_lab
+from browser.networks import open_wifi
+from browser.visits import LabVisit
+from k8sedu.course import lesson_cells, source
+from k8sedu.course.lesson_list import named
+from k8sedu.course.reader import launch
+from k8sedu.course.steps import progress
+from k8sedu.course.steps.forms import form_of
+from k8sedu.publishing import generate
+from k8sedu.stage.widgets import sessions
+
+pytestmark = [pytest.mark.needs("chromium"), pytest.mark.nightly]
+
+LESSON = "raft_election"
+LOSSES = (("up", "down"), (), ("down",), ("up",))
+"""What each drop loses before its connections break. A clean reset loses nothing."""
+IS_AT_REST = "({ k8sedu: view }) => view.model.requests.isSettled && !view.clock.busy"
+
+
+@contextmanager
+def keep_dropping(wifi, *, every_s):
+    """Drop the connection regularly for a quarter of the time, and yield the drops so far."""
+    drops = []
+    is_over = threading.Event()
+
+    def drop():
+        for directions in cycle(LOSSES):
+            wifi.lose(*directions)
+            is_over.wait(every_s / 4)
+            wifi.reset()
+            drops.append(directions)
+            if is_over.wait(every_s * 3 / 4):
+                return
+
+    thread = threading.Thread(target=drop)
+    thread.start()
+    try:
+        yield drops
+    finally:
+        is_over.set()
+        thread.join()
+
+
+class Student:
+    """Clicks through the lesson, and repeats nothing."""
+
+    def __init__(self, visit, wifi, *, reading_s):
+        self.visit = visit
+        self.wifi = wifi
+        self.reading_s = reading_s
+        self.losses = cycle(filter(None, LOSSES))
+
+    @contextmanager
+    def acting(self):
+        """Read, and then act just as the network fails, in addition to its regular drops."""
+        page = self.visit.page
+        page.wait_for_timeout(1000 * self.reading_s)
+        self.wifi.lose(*next(self.losses))
+        yield
+        page.wait_for_timeout(1000)
+        self.wifi.reset()
+
+    def watch(self, lab):
+        """Wait until the lab has shown the effect of an action."""
+        self.visit.page.wait_for_function(IS_AT_REST, arg=lab.element_handle(), polling=200)
+
+    def answer(self, section, form, result):
+        """Answer a question, and see what happens."""
+        self.visit.card(section, "question").wait_for()
+        with self.acting():
+            self.visit.answer(section, form, answer_to(form, is_right=True))
+        card = self.visit.card(result, "answer")
+        self.visit.verdict(card, "right")
+        self.visit.check_cell(result, has_picture="with-picture" in card.get_attribute("class"))
+
+    def stop_leaders(self):
+        """Solve the first task."""
+        lab = self.visit.lab("stop")
+        for _ in range(3):
+            with self.acting():
+                lab.get_by_role("button", name="Crash the leader").click()
+            self.watch(lab)
+        self.visit.verdict(lab, "right")
+
+    def choose(self, task, server, item):
+        """Solve a task with an item of a server's menu."""
+        lab = self.visit.lab(task)
+        lab.get_by_role("button", name=f"{server}, ").first.click()
+        with self.acting():
+            lab.get_by_role("menuitem", name=item).click()
+        self.visit.verdict(lab, "right")
+
+
+@pytest.mark.parametrize(("every_s", "reading_s"), [(30, 10), (8, 0)])
+def test_a_student_finishes_lesson_1(tmp_path, copied_kernels, browser, every_s, reading_s):
+    """Every answer and every action counts exactly once."""
+    lesson = source.read_lesson_source(LESSON)
+    path = named(LESSON).file
+    folder = tmp_path / "course"
+    settings = tmp_path / "settings"
+    for made in (folder, settings):
+        made.mkdir()
+    launch.write(settings, {path: launch.known_cells(lesson_cells.cells(lesson, "en"))})
+    (folder / path).write_text(generate.notebook(lesson, "en", {}), encoding="utf-8")
+    paths = os.pathsep.join(map(str, (copied_kernels, settings)))
+    with (
+        open_lab(folder, JUPYTER_PATH=paths, JUPYTER_CONFIG_PATH=str(settings)) as lab,
+        open_wifi(lab.url) as wifi,
+        browser.new_page(viewport={"width": 1440, "height": 757}) as page,
+    ):
+        page.set_default_timeout(PATIENCE_MS)
+        page.goto(f"{wifi.url}/lab")
+        page.wait_for_selector(".jp-Launcher")
+        dialog = page.locator(".jp-Dialog", has_text="Server Connection Error")
+        page.add_locator_handler(dialog, lambda: dialog.get_by_role("button").last.click())
+        visit = LabVisit(page, lab.url, path, {})
+        visit.open()
+        visit.lab("stop")  # JupyterLab has loaded all its parts
+        student = Student(visit, wifi, reading_s=reading_s)
+
+        def answer(question, result):
+            student.answer(question, form_of(lesson.text(lesson.step(question), "en")), result)
+
+        with keep_dropping(wifi, every_s=every_s) as drops:
+            student.stop_leaders()
+            answer("votes", "crash-film")
+            student.choose("depose", "n2", "time out now")
+            answer("split", "split-film")
+            answer("sizes", "sizes-table")
+            answer("half", "half-film")
+            student.choose("crowns", "n5", "isolate")
+            visit.card("finish", "score").get_by_text("Lesson finished").wait_for()
+    assert len(drops) >= 3
+    assert progress.read(folder)[LESSON]["finished"]
+    stored = sessions.Session("", folder)._read_section("sessions").values()
+    counts = [sum(action[4] != "extend" for action in actions) for actions in stored]
+    assert sorted(counts) == [1, 1, 3]
