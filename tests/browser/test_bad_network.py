@@ -240,8 +240,7 @@ def test_a_lab_says_that_a_cell_is_running(run):
 @pytest.mark.parametrize("ending", ["shutdown", "culled", "crash", "restart unseen"])
 def test_a_running_lab_says_that_its_kernel_is_gone(run, lab, wifi, ending):
     """It pauses, and returns a typed line to the prompt."""
-    page = run(f"{RAFT}lab")
-    page.evaluate(f"({PLAYER}).clock.speed = 4")
+    page = run(PAUSED)
     if ending == "shutdown":
         page.evaluate("jupyterapp.shell.currentWidget.sessionContext.shutdown()")
     elif ending == "culled":
@@ -253,6 +252,7 @@ def test_a_running_lab_says_that_its_kernel_is_gone(run, lab, wifi, ending):
         wifi.lose("up", "down")
         urllib.request.urlopen(address, data=b"").close()
         wifi.reset()
+    page.evaluate(f"({PLAYER}).clock.speed = 4, {PLAYER}.toggle()")
     expect_notice(page, "The kernel has stopped or restarted; choose Run All")
     page.wait_for_function(f"() => !{PLAYER}.clock.playing")
     if ending == "crash":

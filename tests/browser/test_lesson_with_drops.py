@@ -9,7 +9,7 @@ import pytest
 from support.moves import answer_to
 
 from browser.chromium import PATIENCE_MS, open_lab
-from browser.networks import open_wifi
+from browser.networks import UNRELIABLE, open_wifi
 from browser.visits import LabVisit
 from k8sedu.course import lesson_cells, source
 from k8sedu.course.lesson_list import named
@@ -21,10 +21,23 @@ from k8sedu.stage.widgets import sessions
 
 pytestmark = [pytest.mark.needs("chromium"), pytest.mark.nightly]
 
-LESSON = "raft_election"
+LESSON = source.read_lesson_source("raft_election")
 LOSSES = (("up", "down"), (), ("down",), ("up",))
 """What each drop loses before its connections break. A clean reset loses nothing."""
 IS_AT_REST = "({ k8sedu: view }) => view.model.requests.isSettled && !view.clock.busy"
+LOSE_FIRST = """(word) => {
+    network.loses = (_, text) => !window.hasLost && (window.hasLost = text.includes(word));
+}"""
+
+
+def read_form(question):
+    return form_of(LESSON.text(LESSON.step(question), "en"))
+
+
+def wait_for_question(visit, question):
+    """Wait until the question's cell has run to its end."""
+    visit.page.wait_for_function(f"(id) => {LabVisit.CELL}.model.executionCount", arg=question)
+    visit.cell(question).locator(".k8sedu-note.asks").wait_for()
 
 
 @contextmanager
@@ -74,9 +87,10 @@ class Student:
         """Wait until the lab has shown the effect of an action."""
         self.visit.page.wait_for_function(IS_AT_REST, arg=lab.element_handle(), polling=200)
 
-    def answer(self, section, form, result):
+    def answer(self, section, result):
         """Answer a question, and see what happens."""
-        self.visit.card(section, "question").wait_for()
+        form = read_form(section)
+        wait_for_question(self.visit, section)
         with self.acting():
             self.visit.answer(section, form, answer_to(form, is_right=True))
         card = self.visit.card(result, "answer")
@@ -101,17 +115,16 @@ class Student:
         self.visit.verdict(lab, "right")
 
 
-@pytest.mark.parametrize(("every_s", "reading_s"), [(30, 10), (8, 0)])
-def test_a_student_finishes_lesson_1(tmp_path, copied_kernels, browser, every_s, reading_s):
-    """Every answer and every action counts exactly once."""
-    lesson = source.read_lesson_source(LESSON)
-    path = named(LESSON).file
+@pytest.fixture
+def opened(tmp_path, copied_kernels, browser):
+    """Return the lesson in a JupyterLab behind a relay, the relay, and the lesson's folder."""
+    path = named(LESSON.name).file
     folder = tmp_path / "course"
     settings = tmp_path / "settings"
     for made in (folder, settings):
         made.mkdir()
-    launch.write(settings, {path: launch.known_cells(lesson_cells.cells(lesson, "en"))})
-    (folder / path).write_text(generate.notebook(lesson, "en", {}), encoding="utf-8")
+    launch.write(settings, {path: launch.known_cells(lesson_cells.cells(LESSON, "en"))})
+    (folder / path).write_text(generate.notebook(LESSON, "en", {}), encoding="utf-8")
     paths = os.pathsep.join(map(str, (copied_kernels, settings)))
     with (
         open_lab(folder, JUPYTER_PATH=paths, JUPYTER_CONFIG_PATH=str(settings)) as lab,
@@ -119,29 +132,46 @@ def test_a_student_finishes_lesson_1(tmp_path, copied_kernels, browser, every_s,
         browser.new_page(viewport={"width": 1440, "height": 757}) as page,
     ):
         page.set_default_timeout(PATIENCE_MS)
+        page.add_init_script(UNRELIABLE)
         page.goto(f"{wifi.url}/lab")
         page.wait_for_selector(".jp-Launcher")
         dialog = page.locator(".jp-Dialog", has_text="Server Connection Error")
-        page.add_locator_handler(dialog, lambda: dialog.get_by_role("button").last.click())
+        page.add_locator_handler(dialog, lambda shown: shown.get_by_role("button").last.click())
         visit = LabVisit(page, lab.url, path, {})
         visit.open()
         visit.lab("stop")  # JupyterLab has loaded all its parts
-        student = Student(visit, wifi, reading_s=reading_s)
+        yield visit, wifi, folder
 
-        def answer(question, result):
-            student.answer(question, form_of(lesson.text(lesson.step(question), "en")), result)
 
-        with keep_dropping(wifi, every_s=every_s) as drops:
-            student.stop_leaders()
-            answer("votes", "crash-film")
-            student.choose("depose", "n2", "time out now")
-            answer("split", "split-film")
-            answer("sizes", "sizes-table")
-            answer("half", "half-film")
-            student.choose("crowns", "n5", "isolate")
-            visit.card("finish", "score").get_by_text("Lesson finished").wait_for()
+@pytest.mark.parametrize(("every_s", "reading_s"), [(30, 10), (8, 0)])
+def test_a_student_finishes_lesson_1(opened, every_s, reading_s):
+    """Every answer and every action counts exactly once."""
+    visit, wifi, folder = opened
+    student = Student(visit, wifi, reading_s=reading_s)
+    with keep_dropping(wifi, every_s=every_s) as drops:
+        student.stop_leaders()
+        student.answer("votes", "crash-film")
+        student.choose("depose", "n2", "time out now")
+        student.answer("split", "split-film")
+        student.answer("sizes", "sizes-table")
+        student.answer("half", "half-film")
+        student.choose("crowns", "n5", "isolate")
+        visit.card("finish", "score").get_by_text("Lesson finished").wait_for()
     assert len(drops) >= 3
-    assert progress.read(folder)[LESSON]["finished"]
+    assert progress.read(folder)[LESSON.name]["finished"]
     stored = sessions.Session("", folder)._read_section("sessions").values()
     counts = [sum(action[4] != "extend" for action in actions) for actions in stored]
     assert sorted(counts) == [1, 1, 3]
+
+
+@pytest.mark.parametrize("lost", ['"execute_request"', '"execute_reply"'])
+def test_a_lesson_runs_a_cell_again_that_a_drop_has_cut_off(opened, lost):
+    """JupyterLab alone would wait for that cell forever."""
+    visit, wifi, _ = opened
+    page = visit.page
+    wait_for_question(visit, "votes")
+    page.evaluate(LOSE_FIRST, lost)
+    visit.answer("votes", read_form("votes"), 2)
+    page.wait_for_function("() => window.hasLost")
+    wifi.reset()
+    visit.verdict(visit.card("crash-film", "answer"), "right")

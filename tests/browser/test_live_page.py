@@ -168,8 +168,14 @@ def _write_code(page: Any) -> None:
         code.fill(written)
         cell.get_by_role("button", name="Run").click()  # it appears when the previous run has ended
         answer.get_by_text(shown).or_(answer.get_by_label(shown)).first.wait_for()
+    first_lab = page.locator(".player").first
+    first_lab.get_by_role("button", name="client request").click()
+    notice = first_lab.get_by_text("press its Stop button")
+    notice.wait_for()
     cell.get_by_role("button", name="Stop").click()
     cell.get_by_text("Stopped.").wait_for()
+    first_lab.locator(".script li", has_text="request").wait_for()  # in a new Python
+    notice.wait_for(state="detached")
 
 
 @pytest.mark.needs("npm")
@@ -326,10 +332,10 @@ def test_a_click_comes_before_the_preparation_of_laboratories(
     page.goto("http://course.invalid/two.html", wait_until="domcontentloaded")
     second = "document.querySelectorAll('.k8sedu-film > div')[1]?.k8sedu"
     page.wait_for_function(f"() => !!{second}")
-    page.evaluate(f"{second}.model.send({{control: 'undo'}})")
+    page.evaluate(f"void {second}.model.send({{control: 'undo'}})")
     held[0].fulfill(path=tmp_path / NAME)
     page.wait_for_function("asked.length === 3")
-    asked = page.evaluate("asked.map(([key, , , question]) => [key, question])")
+    asked = page.evaluate("asked.map(([key, , , question]) => [key, question?.request ?? null])")
     assert asked == [
         ["1", {"control": "undo", "is_phone": False, "can_patch": False}],
         ["0", None],

@@ -35,12 +35,13 @@ const TROUBLE_WORDS = {
   ],
 };
 
-// In a player, the sentence lies above the picture, so that nothing moves under the reader's pointer.
+// In a player, the sentence covers the headline but not its buttons, so that nothing moves under the reader's pointer.
 const TROUBLE_STYLE = `
 .k8sedu-trouble p { width: fit-content; margin: .4em 0; padding: .5em .9em; border: 1px solid #E69F00; border-radius: 8px; background: #E69F0018 }
 .k8sedu-card + .k8sedu-trouble { color: var(--jp-content-font-color1); font-size: var(--jp-content-font-size1) }
-.player > .k8sedu-trouble { position: absolute; inset: var(--hidden-top, 0) 10px auto; z-index: 3; pointer-events: none }
-.player > .k8sedu-trouble p { margin-inline: auto; font-size: 1.077em; background: var(--wash-orange); box-shadow: 0 2px 10px #0003 }
+.player > .k8sedu-trouble { position: absolute; grid-column: 1 / 2; inset: var(--hidden-top, 0) 0 auto; z-index: 3; pointer-events: none }
+.player > .k8sedu-trouble p { width: auto; margin: 4px 0; padding-block: .35em; font-size: 1.077em; background: var(--wash-orange) }
+.player:not(.narrow) > .k8sedu-trouble p { margin-right: 6.5em }
 `;
 
 export class TroubleNotice {

@@ -25,12 +25,17 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 import anywidget
 
+from k8sedu.language import Words
 from k8sedu.stage.widgets.reruns import CELL_WIDGETS
 from k8sedu.stage.widgets.turns import TURN, lock_public_members
 
 Message: TypeAlias = dict[str, Any]
 STAMP = "k8sedu_stamp"
 """The entry of a widget's state that has the versions; see `js/mirror.js`."""
+INTERRUPTED = Words(
+    "The kernel was interrupted before it had finished; please try again.",
+    "内核在完成之前被中断了；请再试一次。",
+)
 
 
 class Handled(NamedTuple):
@@ -156,8 +161,11 @@ class ConnectedWidget(anywidget.AnyWidget):
         ledger.open_reply = reply
         try:
             self._carry_out(message)
+        except KeyboardInterrupt:
+            reply["error"] = INTERRUPTED.in_()
+            raise
         except BaseException as error:
-            reply["error"] = f"{type(error).__name__}: {error}"  # a bug, or an interrupt
+            reply["error"] = f"{type(error).__name__}: {error}"
             raise
         finally:
             ledger.open_reply = None

@@ -87,7 +87,7 @@ class CellWidgets:
         self._keep_for_good({widget_id for _, widget_id in new} - own_ids)
         self._known_ids |= own_ids
         widgets = _find_open_widgets()
-        for widget_id in widgets.keys() - self._known_ids:
+        for widget_id in sorted(widgets.keys() - self._known_ids):
             content_ids = _list_tree_ids(widgets.get(widget_id))
             if content_ids & self._known_ids:
                 own_ids |= content_ids
@@ -141,7 +141,7 @@ def _release(widget_ids: set[str]) -> None:
     """Close those of the widgets that only ipywidgets refers to."""
     widgets = _find_open_widgets()
     # Every widget has a layout, which is a widget itself.
-    layouts = (getattr(widgets.get(widget_id), "layout", None) for widget_id in widget_ids)
+    layouts = (getattr(widgets.get(widget_id), "layout", None) for widget_id in sorted(widget_ids))
     all_ids = widget_ids.union(*map(_list_tree_ids, layouts)) & widgets.keys()
     if not all_ids:
         return

@@ -43,7 +43,7 @@ class Notebook:
             self.shell.run_cell(code, store_history=True, cell_id=name).raise_error()
 
     def list_open(self):
-        """Return the numbers of the labs that exist. Exactly these have a comm and a saved state."""
+        """Return the numbers of the labs that exist. Only they have a comm and a saved state."""
         comms = comm.get_comm_manager().comms
         numbers = [number for number, (lab, _) in enumerate(self.labs) if lab() is not None]
         state = Widget.get_manager_state(widgets=None)["state"]
