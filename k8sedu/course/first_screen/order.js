@@ -1,13 +1,19 @@
 // Reports the order that is chosen on the first screen to the kernel.
 
+import { connect, connectionOf } from "../../stage/js/connection.js";
+
 export default {
-  /** @param {{model: {get: (name: string) => string, set: (name: string, value: string) => void, save_changes: () => void}}} widget */
-  render({ model }) {
+  initialize: connect,
+
+  /** @param {{model: import("../../stage/js/patches.js").Model}} widget */
+  render(widget) {
+    const { model } = connectionOf(widget.model);
+    let reported = model.get("title");
     const report = () => {
       const order = document.querySelector(`.k8sedu-map[data-key="${model.get("key")}"]`)?.getAttribute("data-order");
-      if (!order || order === model.get("title")) return;
-      model.set("title", order);
-      model.save_changes();
+      if (!order || order === reported) return;
+      reported = order;
+      model.send({ title: order });
     };
     document.addEventListener("k8sedu-order", report);
     report(); // the reader may have chosen before this widget had loaded

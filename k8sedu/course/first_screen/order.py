@@ -9,11 +9,13 @@ import os
 from collections.abc import Callable
 from importlib.resources import files
 
-import anywidget
 import traitlets
 
+from k8sedu.stage.browser.source import CONNECTION_PARTS, join_parts
+from k8sedu.stage.widgets.connection import ConnectedWidget, Message
 
-class Order(anywidget.AnyWidget):
+
+class Order(ConnectedWidget):
     """An invisible widget that listens to the screen whose key is its `model_id`."""
 
     _esm = traitlets.Unicode().tag(sync=True)
@@ -23,6 +25,10 @@ class Order(anywidget.AnyWidget):
     def __init__(self, title: str, keep: Callable[[str], None]) -> None:
         """Start with the English title of the current order, and call `keep` with each new one."""
         script = (files("k8sedu.course.first_screen") / "order.js").read_text(encoding="utf-8")
+        script = join_parts(CONNECTION_PARTS) + script[script.index("\nexport default") :]
         key = os.urandom(16).hex()  # in the first state, because a stalled browser misses updates
         super().__init__(model_id=key, key=key, _esm=script, title=title)
         self.observe(lambda _: keep(self.title), "title")
+
+    def _handle_browser_message(self, _widget: object, content: Message, _buffers: object) -> None:
+        self.title = content["title"]

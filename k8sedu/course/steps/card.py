@@ -22,7 +22,7 @@ from k8sedu.course.steps.forms import restore_latex
 from k8sedu.course.steps.predictions import display
 from k8sedu.course.steps.progress import Progress
 from k8sedu.language import Words, language_tag
-from k8sedu.stage.browser.source import CONNECTION_PARTS, FOLDER
+from k8sedu.stage.browser.source import CONNECTION_PARTS, FOLDER, join_parts
 from k8sedu.stage.widgets.connection import ConnectedWidget
 from k8sedu.stage.widgets.front_end import extension_check
 from k8sedu.stage.widgets.reruns import CELL_WIDGETS
@@ -175,11 +175,10 @@ def text_of(html: str) -> str:
     return re.sub(r"\s*\n\s*", "\n", unescape(text)).strip()
 
 
-def _bundle_script(*parts: str) -> str:
+def _bundle_script() -> str:
     """Return the cards' style and JavaScript as one script, without comments and imports."""
     folder = files("k8sedu.course.steps")
-    shared = (FOLDER / f"{name}.js" for name in ("cardparts", "memory", *parts))
-    scripts = (*shared, folder / "card.js")
+    scripts = (FOLDER / "cardparts.js", FOLDER / "memory.js", folder / "card.js")
     lines = "".join(script.read_text(encoding="utf-8") for script in scripts).splitlines()
     code = "\n".join(
         line.removeprefix("export ")
@@ -192,7 +191,7 @@ def _bundle_script(*parts: str) -> str:
 @cache
 def widget_script() -> str:
     """Return the module for the live widget."""
-    return f"{_bundle_script(*CONNECTION_PARTS)}\nexport default cards;\n"
+    return f"{join_parts(CONNECTION_PARTS)}\n{_bundle_script()}\nexport default cards;\n"
 
 
 @cache

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterable
 from functools import cache
 from importlib.resources import files
 
@@ -97,9 +98,13 @@ STYLE_WORDS = {
 @cache
 def module() -> str:
     """Return the module for the live widget, which exports `{initialize, render}`."""
-    parts = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in WIDGET_PARTS)
-    parts = re.sub(r"^import .*\n|^export ", "", parts, flags=re.MULTILINE)
-    return f"{_bundle_player()}\n{parts}\nexport default playerWidget;\n"
+    return f"{_bundle_player()}\n{join_parts(WIDGET_PARTS)}\nexport default playerWidget;\n"
+
+
+def join_parts(names: Iterable[str]) -> str:
+    """Return modules as one script, without their comments, imports and exports."""
+    parts = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in names)
+    return re.sub(r"^import .*\n|^export ", "", parts, flags=re.MULTILINE)
 
 
 @cache
@@ -115,8 +120,7 @@ def live_script() -> str:
     worker, unpacker = (
         json.dumps(_strip_comments(_read_source(f"{name}.js"))) for name in ("worker", "unpacker")
     )
-    parts = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in LIVE_PARTS)
-    parts = re.sub(r"^import .*\n|^export ", "", parts, flags=re.MULTILINE)
+    parts = join_parts(LIVE_PARTS)
     static = _strip_comments(_read_source("static.js"))
     constants = f"const WORKER = {worker}, UNPACKER = {unpacker};"
     return f"{{\n{_bundle_player()}\n{static}\n{{\n{constants}\n{parts}\n}}\n}}\n"

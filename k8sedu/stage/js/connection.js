@@ -15,6 +15,7 @@ import { surviveStall } from "./stall.js";
 
 const FIRST_CHECK_MS = 1000;
 const LONGEST_CHECK_MS = 4000;
+const BUSY_CHECK_MS = 30000; // checks wait behind the cell, which may run for an hour
 const LOSS = "k8sedu-loss"; // one request can change several widgets, so all of them check after a loss
 
 export class Connection extends Requests {
@@ -96,13 +97,14 @@ export class Connection extends Requests {
 
   tick() {
     super.tick();
+    const diagnosis = this.line.diagnose();
     // JupyterLab would only pile up what is sent without a connection.
-    if (this.isSettled || ["gone", "offline"].includes(this.line.diagnose())) return;
+    if (this.isSettled || diagnosis === "gone" || diagnosis === "offline") return;
     if (this.isLossCertain) {
       const isAction = this.queue[0]?.kind === "action";
       this.repair();
       if (isAction) dispatchEvent(new Event(LOSS));
-    } else if (performance.now() - this.checkedAt >= this.checkGapMs) {
+    } else if (performance.now() - this.checkedAt >= (diagnosis === "busy" ? BUSY_CHECK_MS : this.checkGapMs)) {
       if (this.checkGapMs > FIRST_CHECK_MS) this.kernelLine.lookForWidget();
       this.checkGapMs = Math.min(2 * this.checkGapMs, LONGEST_CHECK_MS);
       this.check({});

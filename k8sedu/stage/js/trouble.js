@@ -6,8 +6,8 @@ import { h } from "./parts.js";
 
 const TROUBLE_WORDS = {
   silent: [
-    "Python has not answered yet; if no cell is running, check your network connection.",
-    "Python 还没有响应；如果没有单元格正在运行，请检查网络连接。",
+    "Python has not answered yet; if this lasts and no cell is running, check your network.",
+    "Python 还没有响应；如果一直如此，又没有单元格在运行，请检查网络。",
   ],
   offline: [
     "The connection to Python is down; check your network, or choose Kernel > Reconnect to Kernel.",

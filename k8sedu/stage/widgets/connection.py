@@ -116,11 +116,11 @@ class ConnectedWidget(anywidget.AnyWidget):
         return state
 
     def set_trait(self, name: str, value: object) -> None:
-        """Set a trait, as `ipywidgets.link` does."""
+        """Set a trait in one turn, which the inherited method would not wait for."""
         super().set_trait(name, value)
 
     def set_state(self, sync_data: Message) -> None:
-        """Take traits from the front end, without sending them back."""
+        """Take traits from the front end in one turn, and do not send them back."""
         super().set_state(sync_data)
 
     @contextmanager

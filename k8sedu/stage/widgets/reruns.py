@@ -13,6 +13,7 @@ import gc
 import sys
 import threading
 import weakref
+from itertools import islice
 from typing import Any, NamedTuple
 
 from k8sedu.host.running_notebook import find_shell, follow_cells, read_cell_id
@@ -104,7 +105,8 @@ class CellWidgets:
         values = result.values() if type(result) is dict else [result]
         if type(result) in (list, tuple):
             values = result
-        return self._known_ids & {name for value in values for name in _list_tree_ids(value)}
+        first_values = islice(values, 100)  # a long result has data, not widgets
+        return self._known_ids & {name for value in first_values for name in _list_tree_ids(value)}
 
 
 def _find_open_widgets() -> dict[str, Any]:
@@ -118,9 +120,10 @@ def _find_open_widgets() -> dict[str, Any]:
 
 def _list_tree_ids(value: Any) -> set[str]:
     """Return the ids of an open widget and of those inside it. Any other value has none."""
-    if not isinstance(value, sys.modules["ipywidgets"].Widget) or value.comm is None:
+    ipywidgets = sys.modules["ipywidgets"]
+    if not isinstance(value, ipywidgets.Widget) or value.comm is None:
         return set()
-    children = value.children if value.has_trait("children") else ()
+    children = value.children if isinstance(value, ipywidgets.Box) else ()
     return {value.comm.comm_id}.union(*map(_list_tree_ids, children))
 
 

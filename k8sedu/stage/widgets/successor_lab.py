@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from k8sedu.stage.widgets.explore import RECORDED_CALL, Event, Explorer
 from k8sedu.stage.widgets.running_lab import EXTEND, REMOVE
 from k8sedu.stage.widgets.script_lab import PROMPT, ScriptLab
+from k8sedu.stage.widgets.turns import takes_turn
 
 
 class SuccessorLab(ScriptLab):
@@ -42,6 +43,7 @@ class SuccessorLab(ScriptLab):
                 self._hand_over()
             return object.__getattribute__(self, name)
 
+    @takes_turn
     def _hand_over(self) -> bool:
         """Become the older lab, unless a script would be lost. Return whether that has happened."""
         if self.open_older is None or any(map(_needs_script, self.events)):

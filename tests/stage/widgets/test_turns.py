@@ -40,7 +40,7 @@ ENTRIES = {
     "method": lambda lab: lab.type("isolate n2"),
     "property": lambda lab: lab.trace,
     "trait": lambda lab: setattr(lab, "step", 1),
-    "link": lambda lab: lab.set_trait("step", 1),
+    "set_trait": lambda lab: lab.set_trait("step", 1),
     "update": lambda lab: lab.set_state({"step": 1}),
     "message": lambda lab: lab._handle_custom_msg({"control": "undo", "time_us": 0, "step": 0}, []),
     "display": lambda lab: lab._ipython_display_(),
