@@ -154,12 +154,14 @@ def test_the_picture_ends_up_agreeing_and_no_action_happens_twice(run, kind, see
     page.evaluate(
         f"Object.assign(network, {{ seed: {choose.randrange(1, 2**31 - 1)}, share: 0.2 }})"
     )
-    lines = [form.format(number) for number in range(6 if seed == 1 else 12)]
-    for line in lines:
+    lines = [form.format(number) for number in range(6 if seed == 1 else 10)]
+    for count, line in enumerate(lines, start=1):
         type_line(page, line, view=choose.randrange(1 + (kind == "two-views")))
         page.wait_for_timeout(choose.choice([0, 300, 1000]))
-    check_agreement(page)
-    assert list_typed(page) == lines
+        if count % 2 == 0:
+            check_agreement(page)
+            assert list_typed(page) == lines[:count]
+            page.evaluate(f"{VIEWS}[0].toggle()")
     expect_no_notice(page)
     if kind == "terminal":
         outputs = page.locator(".log > div:has(b) pre").all_inner_texts()

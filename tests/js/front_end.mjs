@@ -22,7 +22,7 @@ performance.now = () => now;
 function openPage(state) {
   const listeners = new Map();
   const emit = (event, content) => listeners.get(event)?.(content);
-  const page = { outbox: [], replies: [], emit };
+  const page = { outbox: [], replies: [], editions: [], emit };
   page.update = (changes) => {
     const names = Object.keys(changes).filter((name) => !isDeepStrictEqual(state[name], changes[name]));
     Object.assign(state, changes);
@@ -36,6 +36,7 @@ function openPage(state) {
   });
   page.model = withPatches(page.connection.model);
   page.model.on("change:document", () => {});
+  page.connection.model.on("change:patch", () => page.editions.push(state.patch.rest.edition));
   return page;
 }
 
@@ -61,9 +62,10 @@ for await (const line of createInterface({ input: process.stdin })) {
   const [name, place, ...values] = JSON.parse(line);
   COMMANDS[name](pages[place], ...values);
   await new Promise(setImmediate);
-  const describe = ({ outbox, replies, connection, model }) => ({
+  const describe = ({ outbox, replies, editions, connection, model }) => ({
     sent: outbox.splice(0),
     replies,
+    editions,
     is_settled: connection.isSettled,
     trouble: connection.trouble,
     times: model.get("document").frames.map(({ t }) => t),

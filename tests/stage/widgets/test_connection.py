@@ -183,26 +183,9 @@ class Network:
         self.command("send", place, {"control": "add", "value": value, "time_us": 0, "step": 0})
 
 
-@pytest.mark.needs("node")
-@pytest.mark.parametrize(
-    "seed", [*range(8), *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(8, 300))]
-)
-def test_each_action_happens_once_and_the_film_agrees(node, seed):
-    """Each page's actions happen in their order, and get their own replies."""
-    network = Network(node, seed, share=0.25, page_count=1 + seed % 2)
+def check_agreement(network, asked):
+    """Let everything settle, and compare the pages with the lab."""
     lab = network.lab
-    choose = network.random
-    asked = [[] for _ in network.pages]
-    for value in range(1, 13):
-        place = choose.randrange(len(asked))
-        if choose.random() < 0.5:
-            network.command("move", place, choose.randrange(len(network.pages[place]["times"])))
-        if choose.random() < 0.2:
-            lab.press("add", value=100 + value)  # as a cell does
-        asked[place].append(value)
-        network.act(place, value)
-        for _ in range(choose.choice([0, 1, 20])):
-            network.tick()
     network.settle()
     if len(asked) > 1:  # a page cannot know that it has missed all of another page's last action
         for place in range(len(asked)):
@@ -212,8 +195,33 @@ def test_each_action_happens_once_and_the_film_agrees(node, seed):
         assert [value for value in lab.values if value in values] == values
         assert page["replies"] == [[value, "" if value % 5 else f"not {value}"] for value in values]
         assert page["times"] == [frame.time_us for frame in lab.film.frames]
+        assert page["editions"] == sorted(set(page["editions"]))
         assert not page["trouble"]
     assert len(asked) > 1 or network.pages[0]["step"] == lab.step
+
+
+@pytest.mark.needs("node")
+@pytest.mark.parametrize("page_count", [1, 2])
+@pytest.mark.parametrize("seed", range(50))
+def test_each_action_happens_once_and_the_film_agrees(node, seed, page_count):
+    """Each page's actions happen in their order and get their own replies, and no older film ever
+    replaces a newer one.
+    """
+    network = Network(node, seed, share=0.25, page_count=page_count)
+    choose = network.random
+    asked = [[] for _ in network.pages]
+    for value in range(1, 31):
+        place = choose.randrange(page_count)
+        if choose.random() < 0.2:
+            network.lab.press("add", value=100 + value)  # as a cell does
+        asked[place].append(value)
+        network.act(place, value)
+        if choose.random() < 0.5:
+            network.command("move", place, choose.randrange(len(network.pages[place]["times"])))
+        for _ in range(choose.choice([0, 1, 20])):
+            network.tick()
+        if value % 3 == 0:
+            check_agreement(network, asked)
 
 
 @pytest.mark.needs("node")
