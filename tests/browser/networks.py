@@ -47,10 +47,13 @@ delays a `network.share` each. It also loses what `network.loses(direction, text
 class Wifi:
     """A relay on loopback. As in a real network, connections break after a loss of data."""
 
-    def __init__(self, url):
+    def __init__(self, url, *, spares_http):
+        """If HTTP fails, too, JupyterLab opens a dialog at some moment, which takes the focus."""
+        self._spares_http = spares_http
         self._target = int(url.rpartition(":")[2])
         self._lost_directions = ()
-        self._writers = []
+        self._writers = {}
+        """Each open writer → whether its connection can fail."""
         self._loop = asyncio.new_event_loop()
         self._thread = threading.Thread(target=self._loop.run_forever, daemon=True)
         self._thread.start()
@@ -63,7 +66,7 @@ class Wifi:
 
     def reset(self):
         """Break all connections, and work again."""
-        self._run(self._reset())
+        self._run(self._reset(is_final=False))
 
     def close(self):
         """Stop relaying."""
@@ -75,21 +78,22 @@ class Wifi:
     def _run(self, coroutine):
         return asyncio.run_coroutine_threadsafe(coroutine, self._loop).result()
 
-    async def _reset(self):
-        while self._writers:
-            self._writers.pop().transport.abort()
+    async def _reset(self, *, is_final):
+        for writer, can_fail in self._writers.items():
+            if can_fail or is_final:
+                writer.transport.abort()
         self._lost_directions = ()
 
     async def _stop(self):
         self._server.close()
         while tasks := asyncio.all_tasks() - {asyncio.current_task()}:
-            await self._reset()
+            await self._reset(is_final=True)
             await asyncio.wait(tasks, timeout=0.1)
 
     async def _serve(self, reader, writer):
-        self._writers.append(writer)
+        self._writers[writer] = not self._spares_http
         far_reader, far_writer = await asyncio.open_connection("127.0.0.1", self._target)
-        self._writers.append(far_writer)
+        self._writers[far_writer] = not self._spares_http
         await asyncio.gather(
             self._copy(reader, far_writer, "up"), self._copy(far_reader, writer, "down")
         )
@@ -97,15 +101,17 @@ class Wifi:
     async def _copy(self, reader, writer, direction):
         with suppress(OSError):
             while data := await reader.read(65536):
-                if direction not in self._lost_directions:
+                self._writers[writer] |= b"upgrade: websocket" in data[:1000].lower()
+                if direction not in self._lost_directions or not self._writers[writer]:
                     writer.write(data)
-        writer.close()
+        del self._writers[writer]
+        writer.transport.close()
 
 
 @contextmanager
-def open_wifi(url):
+def open_wifi(url, *, spares_http=False):
     """Yield a relay to a server."""
-    wifi = Wifi(url)
+    wifi = Wifi(url, spares_http=spares_http)
     try:
         yield wifi
     finally:

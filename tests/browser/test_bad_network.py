@@ -40,7 +40,7 @@ question.reveal(raft.simulate(size=3, duration=300).play())"""
 @pytest.fixture(scope="module")
 def remote(lab, browser):
     """Return a page with JupyterLab behind a relay, and the relay."""
-    with open_wifi(lab.url) as wifi, browser.new_context() as context:
+    with open_wifi(lab.url, spares_http=True) as wifi, browser.new_context() as context:
         context.set_default_timeout(PATIENCE_MS)
         context.add_init_script(UNRELIABLE)
         page = context.new_page()

@@ -71,3 +71,15 @@ def test_play_continues_at_the_end_but_not_out_of_view(page):
     page.wait_for_function(f"() => {PLAYER}.isOutOfSight && {PLAYER}.request === undefined")
     page.locator(".player").scroll_into_view_if_needed()
     wait_until_later(page, 100)
+
+
+@pytest.mark.nightly
+def test_the_browser_forgets_the_lab_of_a_cell_that_runs_again(page):
+    """The state that *Save Widget State* would store has one lab, which still runs."""
+    page.evaluate(f"void (window.manager = {PLAYER}.model.requests.line.model.widget_manager)")
+    for _ in range(3):
+        page.evaluate("jupyterapp.commands.execute('notebook:run-all-cells')")
+    models = "Object.values(manager.get_state_sync().state)"
+    page.wait_for_function(f"() => {models}.length === 2")  # with its layout
+    page.locator(".player:visible").scroll_into_view_if_needed()
+    wait_until_later(page, 100)
