@@ -90,7 +90,7 @@ class Card(ConnectedWidget):
         words = {name: text.in_() for name, text in WORDS.items()}
         card = {"kind": kind, "words": words, "lang": language_tag(), **content}
         key = os.urandom(16).hex()  # in the first state, because `connect` needs it
-        super().__init__(model_id=key, key=key, _esm=widget_script(), card=card, state=state)
+        super().__init__(model_id=key, key=key, card=card, state=state)
         self.plain = plain
         self.repeat_pictures: Callable[[], None] | None = None
         """Displays the card's pictures again, after a browser has missed messages."""
@@ -99,6 +99,10 @@ class Card(ConnectedWidget):
         self._extension_check = ""
         self._script = PAGE_SCRIPT
         self.observe(lambda _: self._update_html(), ["state", "card"])
+
+    @traitlets.default("_esm")
+    def _default_script(self) -> str:
+        return widget_script()
 
     def change(self, **state: Any) -> None:
         """Change some entries of the card's state."""

@@ -25,6 +25,7 @@ from pathlib import Path
 
 from k8sedu.host.files import write_whole
 from k8sedu.loading.library import LIBRARY, TEACHING_TOOLS
+from k8sedu.stage.browser.source import WIDGET_PARTS
 from k8sedu.web.live.bytecode import (
     compile_modules,
     pack_archive,
@@ -51,6 +52,8 @@ EXTRA_FILES = (
     *(f"web/live/{name}.py" for name in ("__init__", "laboratories", "cells", "limits", "compile")),
 )
 """The files that a page needs in addition to the `LIBRARY`."""
+WIDGET_SCRIPTS = {"stage/js/types.d.ts", *(f"stage/js/{name}.js" for name in WIDGET_PARTS)}
+"""Python in a page sends no script to a widget, so it needs none of these."""
 FOR_TASKS = re.compile(
     r"mistune/.*\.py|k8sedu/web/live/tasks\.py|k8sedu/course/(steps|sketch)/\w+\.(py|js|css)"
     r"|k8sedu/course/(__init__|lessons|lesson_list|lock_puzzle|managers|reader/(__init__|copies|digests))\.py"
@@ -246,5 +249,7 @@ def _locate_package(package: str) -> Path:
 
 def _is_bundled(package: str, name: str) -> bool:
     if "tests/" in name or (package == "traitlets" and name.startswith("config/")):
+        return False
+    if package == "k8sedu" and name in WIDGET_SCRIPTS:
         return False
     return package != "k8sedu" or name in EXTRA_FILES or name.partition("/")[0] in LIBRARY
