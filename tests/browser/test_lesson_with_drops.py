@@ -25,6 +25,9 @@ LESSON = source.read_lesson_source("raft_election")
 LOSSES = (("up", "down"), (), ("down",), ("up",))
 """What each drop loses before its connections break. A clean reset loses nothing."""
 IS_AT_REST = "({ k8sedu: view }) => view.model.requests.isSettled && !view.clock.busy"
+SET_SUBSHELLS = """(mode) => {
+    jupyterapp.shell.currentWidget.sessionContext.session.kernel.commsOverSubshells = mode;
+}"""
 LOSE_FIRST = """(word) => {
     network.loses = (_, text) => !window.hasLost && (window.hasLost = text.includes(word));
 }"""
@@ -143,10 +146,13 @@ def opened(tmp_path, copied_kernels, browser):
         yield visit, wifi, folder
 
 
-@pytest.mark.parametrize(("every_s", "reading_s"), [(30, 10), (8, 0)])
-def test_a_student_finishes_lesson_1(opened, every_s, reading_s):
+@pytest.mark.parametrize(
+    ("every_s", "reading_s", "subshells"), [(30, 10, "disabled"), (8, 0, "perCommTarget")]
+)
+def test_a_student_finishes_lesson_1(opened, every_s, reading_s, subshells):
     """Every answer and every action counts exactly once."""
     visit, wifi, folder = opened
+    visit.page.evaluate(SET_SUBSHELLS, subshells)
     student = Student(visit, wifi, reading_s=reading_s)
     with keep_dropping(wifi, every_s=every_s) as drops:
         student.stop_leaders()
