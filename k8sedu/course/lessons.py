@@ -350,6 +350,8 @@ class _Current:
         cls.headings.clear()
         KERNEL.runs.clear()
         KERNEL.watch()
+        if cls.score is not None:
+            cls.score.detach()
         cls.score = None
         cls.lesson = lesson
         cls.source = source

@@ -109,6 +109,13 @@ class Score:
         self._followed = list(steps)
         self._update_tally()
 
+    def detach(self) -> None:
+        """Stop counting, and let go of the steps and their labs."""
+        for step in self._followed:
+            step.listeners.remove(self._update_tally)
+        self._followed = []
+        self.tally = Tally((), ())
+
     def _update_tally(self) -> None:
         steps = [
             step for step in self._followed if step.id not in self._optional or _has_point(step)

@@ -56,6 +56,8 @@ class Notebook:
 def notebook(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(lessons._Current, "steps", [])
+    for name in ("lesson", "score"):  # a lesson sets them; this restores them
+        monkeypatch.setattr(lessons._Current, name, getattr(lessons._Current, name))
     Widget.close_all()
     CELL_WIDGETS.__init__()
     gc.collect()
@@ -106,6 +108,15 @@ def test_a_held_lab_keeps_working_until_it_is_dropped(notebook, hold, find):
     comm.get_comm_manager().comms[key].handle_msg(message)
     notebook.run(c=f"display({find})\nassert len({find}.events) == 1")
     notebook.run(b="del held", c="pass")
+    assert notebook.list_open() == [1]
+
+
+def test_a_lesson_that_begins_again_holds_no_lab(notebook):
+    """The old score and the old task are still on the screen."""
+    opening = {"begin": "lessons.begin('mine')", "lab": "lab = open_lab()\nlab"}
+    task = "lessons.task(TEXT, lambda lab: False, on=lab);"
+    notebook.run(**opening, task=task, score="lessons.finish()")
+    notebook.run(**opening)
     assert notebook.list_open() == [1]
 
 
