@@ -179,6 +179,8 @@ def suggest_settling(table: Path, store: Store, grades: Sequence[Grade]) -> Iter
     if unchecked := [grade for grade in grades if grade.unchecked]:
         if all(_can_grade_from_record(store, grade) for grade in unchecked):
             yield f"to run the checks: k8sedu homework grade -o {name}"
+        elif all(grade.checked.has_run for grade in unchecked):
+            yield f"to grade a repaired or newer file instead: k8sedu homework grade DIR -o {name}"
         else:
             yield f"to run the checks, pass a folder with the notebook: k8sedu homework grade DIR -o {name}"
     conflicts = [conflict for grade in grades for conflict in grade.conflicts]

@@ -33,8 +33,6 @@ from k8sedu.homework.assignment.notebook import (
     Cell,
     Notebook,
     NotebookError,
-    checksum,
-    metadata_of,
     remove_region,
 )
 from k8sedu.homework.assignment.pinned_defaults import flag_other_defaults
@@ -418,33 +416,6 @@ def is_teaching_material(notebook: Notebook) -> bool:
         if BEGINS_LESSON.search(cell.source):
             return True
     return False
-
-
-def _list_changed_cells(notebook: Notebook) -> list[Cell]:
-    """Return the cells that have no checksum from the release, or no longer match it."""
-    return [
-        cell
-        for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True)
-        if metadata_of(raw).get("checksum") != checksum(cell)
-    ]
-
-
-def has_released_answers(notebook: Notebook) -> bool:
-    """Return True if no answer cell has changed since the release."""
-    return not any(cell.solution for cell in _list_changed_cells(notebook))
-
-
-def is_unanswered(assignment: Assignment, submitted: Notebook) -> bool:
-    """Return True if the student has written neither code nor an answer anywhere."""
-    if not has_released_answers(submitted):
-        return False
-    # After a correction of the assignment, a released cell would seem to be the student's.
-    changed_cells = _list_changed_cells(submitted)
-    cells = (
-        cell if cell in changed_cells else cell._replace(source="") for cell in submitted.cells
-    )
-    prepared = prepare(assignment, submitted._replace(cells=tuple(cells)), is_lenient=True)
-    return not (prepared.code or prepared.manual)
 
 
 def has_same_visible_checks(assignment: Assignment, submitted: Notebook) -> bool:

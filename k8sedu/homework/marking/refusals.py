@@ -11,7 +11,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
-from k8sedu.homework.answers.submission import is_unanswered, require_same_assignment
+from k8sedu.homework.answers.submission import require_same_assignment
+from k8sedu.homework.answers.unanswered import is_unanswered
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError

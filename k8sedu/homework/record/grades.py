@@ -220,7 +220,8 @@ def _describe_unchecked(checked: Checked, questions: Sequence[str]) -> Iterator[
     for name in questions:
         by_cause.setdefault(checked.unchecked[name], []).append(name)
     for cause, names in by_cause.items():
-        yield f"{', '.join(names)} {inflect(len(names), 'was', 'were')} not checked: {cause}"
+        verb = inflect(len(names), "was", "were")
+        yield cause if checked.has_run else f"{', '.join(names)} {verb} not checked: {cause}"
 
 
 # -- the points ------------------------------------------------------------------------------------

@@ -23,6 +23,8 @@ class Checked(NamedTuple):
     """The edition by which the student should be graded now."""
     unchecked: Mapping[str, str]
     """Question → why its points are not known."""
+    has_run: bool = False
+    """Whether the checks have run on a notebook, and only a later file puts them in doubt."""
 
 
 def list_verdicts(facts: Facts, student: str, attempt: Attempt | None) -> list[Verdict]:
@@ -67,7 +69,8 @@ def look_up_checks(facts: Facts, student: str, attempt: Attempt | None) -> Check
         unchecked = {question.id: cause for question in result.questions} or {"all": cause}
     elif result.status == "graded":
         unchecked = _find_unchecked_questions(facts, result, checked_by, edition)
-    return Checked(result._replace(student=student), edition, unchecked)
+    has_run = result.status == "graded" and bool(find_unusable_resubmission(facts, student))
+    return Checked(result._replace(student=student), edition, unchecked, has_run=has_run)
 
 
 def _make_placeholder(facts: Facts, student: str, attempt: Attempt | None) -> Verdict:

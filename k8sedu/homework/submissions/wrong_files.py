@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from pathlib import Path
 
-from k8sedu.homework.answers.submission import has_released_answers, is_teaching_material
+from k8sedu.homework.answers.submission import is_teaching_material
+from k8sedu.homework.answers.unanswered import has_released_answers
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import NotebookError
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from k8sedu.homework.assignment.assignment import load
@@ -45,3 +47,47 @@ def test_a_handout_stays_unanswered_when_the_assignment_is_corrected():
     handout = hand_in(from_text(text.replace("= N", "= 3").replace("< N", "< 3")), {})
     corrected = from_text(text.replace("= N", "= 5").replace("< N", "< 5"))
     assert "has no answers" in Screen(corrected, Editions()).find_refusal(handout.content, "own")
+
+
+def change_answers(cells, change):
+    """Change the text of every answer cell."""
+    for cell in cells:
+        if cell["metadata"].get("nbgrader", {}).get("solution"):
+            cell["source"] = change("".join(cell["source"]))
+
+
+def add_cell(cells, kind, source, place=0):
+    """Add a cell, by default at the top."""
+    cells.insert(place, {"cell_type": kind, "metadata": {}, "source": source})
+
+
+IDLE_CHANGES = {
+    "spaces": lambda cells: change_answers(cells, lambda text: text.replace("\n", " \r\n") + "\n"),
+    "emptied": lambda cells: change_answers(cells, lambda _: ""),
+    "name": lambda cells: add_cell(cells, "markdown", "Ada Lee, group 4"),
+    "installation": lambda cells: add_cell(cells, "code", "!pip install k8sedu\nimport os"),
+}
+
+
+def refuse_changed_handout(name, change):
+    """Return the refusal of a shipped assignment's handout after a change."""
+    assignment = load(HOMEWORK / f"{name}.ipynb")
+    data = json.loads(hand_in(assignment, {}).content)
+    change(data["cells"])
+    return Screen(assignment, Editions()).find_refusal(json.dumps(data).encode(), "ada.ipynb")
+
+
+@pytest.mark.parametrize("name", ["core", "etcd"])
+@pytest.mark.parametrize("change", IDLE_CHANGES.values(), ids=IDLE_CHANGES)
+def test_a_handout_with_an_idle_change_has_no_answers(name, change):
+    """None of these changes answers a question."""
+    assert "has no answers" in refuse_changed_handout(name, change)
+
+
+@pytest.mark.parametrize(
+    "source", ["def winning_side(size, sides): return 0", "print(winning_side(3, [2, 1]))"]
+)
+@pytest.mark.parametrize("place", [0, -1])
+def test_an_added_cell_about_a_question_is_work(source, place):
+    """The grader finds an answer wherever it stands."""
+    assert not refuse_changed_handout("core", lambda cells: add_cell(cells, "code", source, place))
