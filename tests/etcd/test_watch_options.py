@@ -113,7 +113,7 @@ def test_a_wrong_or_useless_option_is_reported():
             QUIET,
             {},
             "has lost its watch",
-            ["compact", "watch_reconnect", "watch_canceled"],
+            ["compact", "crash", "watch_reconnect", "watch_canceled"],
             "1 watcher: a compaction ended a watch",
         ),
         (
@@ -160,3 +160,10 @@ def test_a_watch_leaves_a_spare_that_has_crashed():
     script = "at 0 timeout n1; at 1s c1: use n4; c1: watch a; at 2s crash n4"
     (move,) = etcd.simulate(script, spares=1, duration="7s").where("watch_reconnect")
     assert (move.detail.left, move.detail.to) == ("n4", "n1")
+
+
+def test_a_watch_leaves_a_member_that_is_removed():
+    """A real member exits then."""
+    run = simulate(f"{START}; at 4s remove n1; at 6s c1: put a 2")
+    assert list_revisions(run) == [2, 3]
+    assert run.play("messages", start="4s", end="7s").captions()

@@ -64,10 +64,11 @@ def take(
     is_open = session is not None and session.connection == connection
     if command == BYE:
         _close_connection(member, client)
+    elif _is_outside_cluster(world, member):
+        _refuse_connection(world, member, client, connection, "this member is not in the cluster")
     elif command not in (PING, PROGRESS):
         if requires_leader and not is_open and _refuses_connections(world, member):
-            refusal = {"closed": NO_LEADER, "is_refused": True}
-            _post_message(world, member, client, (connection, 0), refusal)
+            _refuse_connection(world, member, client, connection, NO_LEADER)
         else:
             _create_watch(world, member, client, connection, command)
     elif requires_leader and _has_lost_leader(world, member, session if is_open else None):
@@ -76,6 +77,12 @@ def take(
         _answer_ping(world, member, client, command)
     else:
         _end_connection(world, member, client, connection, "this member knows no such connection")
+
+
+def _is_outside_cluster(world: Environment, member: Member) -> bool:
+    """A real member exits when it is removed, so no watch stays with it."""
+    is_outside = member.name not in member.node.membership.members
+    return is_outside and world.defaults.has(Correction.WATCH_OPTIONS)
 
 
 def _refuses_connections(world: Environment, member: Member) -> bool:
@@ -126,6 +133,14 @@ def _create_watch(
     confirmation = hub.create(request, stream=session.stream)
     _send_response(world, member, client, confirmation, watch=request.watch_id)
     send_watch_events(world, member)
+
+
+def _refuse_connection(
+    world: Environment, member: Member, client: str, connection: int, reason: str
+) -> None:
+    """End a connection, and let the client wait before it tries the next member."""
+    _close_connection(member, client)
+    _post_message(world, member, client, (connection, 0), {"closed": reason, "is_refused": True})
 
 
 def _end_connection(

@@ -57,7 +57,7 @@ def list_watch_facts(run: Trace, frame: ClusterFrame, client: str) -> Iterator[F
         if not options.requires_leader:
             yield state_fact(
                 "stays there because requires_leader is off",
-                "requires_leader 未开启，所以不会改连",
+                "因未要求成员有领导者（requires_leader）而不会改连",
             )
     if options.requires_leader:
         yield state_fact("requires a leader", "要求成员有领导者")

@@ -154,7 +154,14 @@ class ClusterExplainer:
         steps = self._list_watch_steps(canceled.actor, "watch_reconnect", "watch_created")
         # A member confirms a watch before it cancels it. A move counts only if it came just before.
         moves = [step for step in steps[-2:] if step.kind == "watch_reconnect"]
-        return self._describe_steps([*compactions[:1], *moves, canceled])
+        outages = [
+            outage
+            for move in moves
+            for outage in self._servers.outages.find_between(
+                move.actor, move.detail["left"], move.time_us, move.time_us
+            )
+        ]
+        return self._describe_steps([*compactions[:1], *list_steps(outages), *moves, canceled])
 
     def explain_key(self, key: str) -> Answer:
         """Return the answer about a key."""
