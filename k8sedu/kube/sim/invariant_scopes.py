@@ -61,6 +61,10 @@ def _has_created_all_pods(step: Step, _: Frozen, after: Frozen) -> bool:
     key = created.owner.removeprefix("ReplicaSet/")
     if key not in after.sets:
         return False
+    # A write that has timed out may be committed later, so the controller can know another size.
+    decision = after.get("decisions", {}).get(created.owner)
+    if decision is not None and decision.wanted != after.sets[key].replicas:
+        return False
     return all(
         name.startswith(f"{key}-") and pod.owner_uid == after.sets[key].uid
         for name, pod in after.pods.items()

@@ -141,6 +141,16 @@ def test_no_generated_session_violates_an_invariant(seed):
     assert run_random_session(seed, commands=14)[-1].kind == "end"
 
 
+def test_a_resize_that_commits_after_its_timeout_is_no_violation():
+    """Etcd loses its quorum while the controller scales a ReplicaSet up."""
+    script = """
+        at 0s create deployment web --image=web:1 --replicas=3; at 5s stop etcd-3
+        at 6s set image deployment/web web=web:2; at 6.6s set image deployment/web web=web:3
+        at 6.616s stop etcd-2 until 9s
+    """
+    assert kube.simulate(script, duration="14s", requests_per_s=0)[-1].kind == "end"
+
+
 # -- planted bugs ----------------------------------------------------------------------------------
 
 CONTROLLER = "k8sedu.kube.controllers.deployments"

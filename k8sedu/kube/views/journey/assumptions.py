@@ -129,11 +129,14 @@ def _assume_containers(facts: Facts) -> Iterator[tuple[str, Words]]:
 
 
 def _assume_account(facts: Facts) -> Iterator[tuple[str, Words]]:
-    """Assume the Pod's ServiceAccount, unless the files define it in the Pod's namespace."""
+    """Assume the Pod's ServiceAccount, unless the run has it in the Pod's namespace."""
     account = facts.pod.spec.service_account_name
     namespace = facts.pod.namespace
     if account in {"", "default"} or facts.manifests.defines("ServiceAccount", account, namespace):
         return
+    accounts = facts.histories.list_objects("ServiceAccount")
+    if any(created.key == f"{namespace}/{account}" for created in accounts):
+        return  # a line of the script has created it
     forms = "the ServiceAccount {x} exists", "ServiceAccount {x} 存在"
     if facts.manifests.defines("ServiceAccount", account):
         forms = (
