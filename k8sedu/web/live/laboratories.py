@@ -19,7 +19,7 @@ from functools import cache
 from importlib import import_module
 from typing import Any, TypeAlias, cast
 
-from k8sedu.defaults import list_fallbacks, use_defaults
+from k8sedu.defaults import NEWEST_FIRST, get_defaults, use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import language
@@ -79,7 +79,7 @@ def open_from_recipe(recipe: str, task_setup: TaskSetup | None = None) -> Explor
     if _has_run_of(laboratory, recipe):
         return laboratory
     # A recipe does not say with which default releases it was written.
-    for defaults in list_fallbacks():
+    for defaults in [other for other in NEWEST_FIRST if other != get_defaults()]:
         with use_defaults(defaults.version), suppress(K8sEduError):
             released = _replay_recipe(recipe, task_setup)
             if _has_run_of(released, recipe):
