@@ -1,5 +1,6 @@
 """Running a cell again releases its old lab, unless the lab is still shown or held."""
 
+import builtins
 import gc
 import weakref
 
@@ -58,9 +59,9 @@ def notebook(tmp_path, monkeypatch):
     monkeypatch.setattr(lessons._Current, "steps", [])
     for name in ("lesson", "score"):  # a lesson sets them; this restores them
         monkeypatch.setattr(lessons._Current, name, getattr(lessons._Current, name))
+    monkeypatch.delattr(builtins, "_", raising=False)  # after a doctest, IPython would not set `_`
     Widget.close_all()
     CELL_WIDGETS.__init__()
-    gc.collect()
     gc.freeze()  # the objects of earlier tests would slow down each collection
     yield Notebook(InteractiveShell.instance(config=Config({"HistoryManager": {"enabled": False}})))
     gc.unfreeze()
