@@ -108,7 +108,7 @@ class Comparison:
             options, at=at, only=only, title=title, language=language, theme=theme
         )
         limits = []
-        with ordinary_axes.closing_on_error():
+        with ordinary_axes.draw_charts():
             rows = ordinary_axes.stack_axes(ax, len(self.runs), figsize=figsize, theme=theme)
             for row, (label, run) in zip(rows, self.runs.items(), strict=True):
                 period = read_period(run, start, self._end_for(run, end))

@@ -150,7 +150,7 @@ def plot(run: Trace, view: str | None, options: dict[str, Any]) -> Axes:
     ax = options.pop("ax", None)
     ordinary_axes.check_axes(ax)
     theme = options["theme"] = ordinary_axes.choose_theme(ax, options.get("theme"))
-    with doing(DRAWING), guard_memory(), pause_gc(), ordinary_axes.closing_on_error():
+    with doing(DRAWING), guard_memory(), pause_gc(), ordinary_axes.draw_charts():
         ax = ordinary_axes.sized_axes(ax, options.pop("figsize", None), theme=theme)
         if resolved_view.form == "chart":
             ax = _draw_chart(run, resolved_view, options if ax is None else options | {"ax": ax})

@@ -14,6 +14,7 @@ from matplotlib.axes import Axes
 from k8sedu.borg.findings import Compaction, SwitchCount
 from k8sedu.language import Words, plural
 from k8sedu.stage.plots import charts
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import PAPER, Theme, colour
 
 NAMES = {
@@ -37,6 +38,7 @@ NAMES = {
 """Name of a variant → its label in charts. Other names are shown unchanged."""
 
 
+@keep_text_plain()
 def compaction_chart(
     found: Sequence[Compaction],
     *,

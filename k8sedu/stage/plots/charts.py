@@ -28,11 +28,9 @@ from typing import Any, Literal
 import matplotlib as mpl
 import matplotlib.pyplot as plt
 from matplotlib.axes import Axes
-from matplotlib.axis import Axis
 from matplotlib.colors import to_hex, to_rgba
 from matplotlib.figure import Figure
 from matplotlib.rcsetup import cycler
-from matplotlib.text import Text
 from matplotlib.ticker import FuncFormatter, MaxNLocator
 
 from k8sedu.errors import K8sEduError
@@ -40,6 +38,7 @@ from k8sedu.host.files import write_whole
 from k8sedu.host.suffixes import suffix_for
 from k8sedu.language import Words, localize
 from k8sedu.stage.plots.figure_alternatives import describe_file, describe_output, label_svg
+from k8sedu.stage.plots.plain_text import list_texts, mark_plain_texts, note_figure
 from k8sedu.stage.rendering.dark_theme import combine_themes_in_html, recolor_svg
 from k8sedu.stage.rendering.fonts import add_fallback_fonts, installed_cjk_font, report_missing
 from k8sedu.stage.scenes.text_metrics import wrap
@@ -256,9 +255,11 @@ def axes(
     _load_backend()
     mpl.rcParams["font.family"] = families(mpl.rcParams["font.family"])
     with style(theme):
+        is_new = ax is None
         if ax is None:
             figsize = size and _figure_size(*size)
             ax = plt.figure(figsize=figsize, FigureClass=Chart).add_subplot()
+        note_figure(_root_figure(ax), is_new=is_new)
         set_headline(ax, _wrap_title(localize(title), _root_figure(ax).get_figwidth()), theme=theme)
         ax.set_xlabel(localize(x))
         ax.set_ylabel(localize(y))
@@ -273,7 +274,9 @@ def axes(
 def set_headline(ax: Axes, text: str, *, theme: Theme, **options: Any) -> None:
     """Set the title in a color that can be read on its figure, which may be the user's."""
     with style(theme_on(ax.figure.get_facecolor(), PAPER[theme]["paper"])):
-        ax.set_title(text, **options)
+        headline = ax.set_title(text, **options)
+    if "$" in text:  # in the user's Axes, the title is older than `keep_text_plain`
+        headline.set_parse_math(mpl.rcParams["text.parse_math"])
 
 
 def _wrap_title(title: str, width: float) -> str:
@@ -355,10 +358,9 @@ def families(first: Sequence[str] = ("DejaVu Sans",)) -> list[str]:
 
 def _call_with_fonts(figure: Figure, method: str, *args: Any, **options: Any) -> Any:
     """Give each text of a figure the fonts that it needs, and then call a method of the figure."""
-    for axis in figure.findobj(Axis):
-        axis.get_ticklabels(which="both")  # ticks get their texts only when asked
+    mark_plain_texts(figure)
     missing = ""
-    for text in figure.findobj(Text):
+    for text in list_texts(figure):
         if text.get_visible() and not text.get_text().isascii():
             font, letters = add_fallback_fonts(text.get_fontproperties(), text.get_text())
             text.set_fontproperties(font)

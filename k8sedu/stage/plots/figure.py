@@ -22,6 +22,7 @@ from matplotlib.transforms import Affine2D, Transform
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.rendering.curves import path_of
 from k8sedu.stage.rendering.marks import (
     USUAL_DASHES,
@@ -45,6 +46,7 @@ SMALLEST_PT = 6
 ALIGNMENTS: dict[str, Any] = {"start": "left", "middle": "center", "end": "right"}
 
 
+@keep_text_plain()
 def figure(
     scene: Scene,
     time_us: float = 0,

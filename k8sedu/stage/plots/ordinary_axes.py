@@ -23,6 +23,7 @@ from matplotlib.transforms import Affine2D, Transform
 
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.text_metrics import wrap
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.trace.frozen import short
@@ -35,11 +36,14 @@ BOLD_WIDTH = 1.14
 
 
 @contextmanager
-def closing_on_error() -> Iterator[None]:
-    """Close the figures of a block that fails. A notebook would show them, empty, by the error."""
+def draw_charts() -> Iterator[None]:
+    """Keep the texts of this block's charts plain, and close its figures if it fails. A notebook
+    would show them, empty, by the error.
+    """
     open_figures = set(plt.get_fignums())
     try:
-        yield
+        with keep_text_plain():
+            yield
     except Exception:
         for number in sorted(set(plt.get_fignums()) - open_figures):
             plt.close(number)

@@ -9,6 +9,7 @@ from matplotlib.axes import Axes
 
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.workload.packing.curve import Mean
 from k8sedu.workload.packing.policies import POLICIES
@@ -27,6 +28,7 @@ NAMES = {
 }
 
 
+@keep_text_plain()
 def allocation_chart(
     means: Mapping[str, Mean],
     *,

@@ -17,6 +17,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import Incident, mark
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.trace import Frozen, Trace
 from k8sedu.workload.views.charts import SHADES, used_over_time, waits
@@ -42,6 +43,7 @@ class ComparisonError(K8sEduError, ValueError):
     """Raised if runs cannot be compared."""
 
 
+@keep_text_plain()
 def comparison(
     runs: Mapping[str, Trace],
     *,
@@ -67,6 +69,7 @@ def comparison(
     return figure
 
 
+@keep_text_plain()
 def utilisation_lines(
     runs: Mapping[str, Trace],
     *,
@@ -126,6 +129,7 @@ def _merge_incidents(runs: Mapping[str, Trace]) -> list[Incident]:
     return [*faults.values(), *leaders]
 
 
+@keep_text_plain()
 def packing_chart(
     runs: Mapping[str, Trace],
     *,
@@ -249,6 +253,7 @@ def machine_shares(trace: Trace, at_us: int, resource: str) -> Iterator[float]:
     )
 
 
+@keep_text_plain()
 def waits_by_priority(
     runs: Mapping[str, Trace],
     *,
