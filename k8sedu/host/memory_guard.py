@@ -129,6 +129,25 @@ def limit_run_memory() -> AbstractContextManager[None]:
     return limit_memory(lambda problem: f"the run {problem}; {MEMORY.advice}")
 
 
+def check_estimate(subject: str, least_bytes: int, advice: str) -> None:
+    """Refuse work before it starts, if even a low estimate of its memory exceeds the limit.
+
+    >>> check_estimate("the frames", 3_000 * MIB, "use fewer")
+    Traceback (most recent call last):
+    k8sedu.limits.LimitError: the frames would need 3,000 MiB of memory or more, but the limit is
+    2,048 MiB; use fewer
+
+    Raises:
+        LimitError: the estimate exceeds `limits.MEMORY`.
+    """
+    least_mib = least_bytes // MIB
+    if least_mib > MEMORY.most:
+        raise LimitError(
+            f"{subject} would need {least_mib:,} MiB of memory or more, but the limit is {MEMORY};"
+            f" {advice}"
+        )
+
+
 def is_out_of_memory(error: Exception) -> bool:
     """Return whether a lack of memory has caused an error."""
     # At a cap, Python can lose its MemoryError, and a compiled library fails to load.

@@ -37,6 +37,7 @@ from k8sedu.workload.jobs import Job, Workload, check_run
 from k8sedu.workload.resources import Resources
 from k8sedu.workload.sim import Scribe, parameters_of
 from k8sedu.workload.sim.reruns import split_arguments
+from k8sedu.workload.sim.run_size import check_frames
 
 MASTER = "master"
 
@@ -114,6 +115,8 @@ def simulate(
         "frameworks": frameworks,
         "faults": fault_lines,
     }
+    if frames and workload.jobs and settings["offer_every_ms"] < duration_ms:
+        check_frames(workload, len(workload.machines))  # each agent is offered in a step of its own
     recorder = Recorder(
         "mesos", seed=seed, parameters=parameters_of(workload, **settings), frames=frames
     )

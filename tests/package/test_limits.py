@@ -10,6 +10,7 @@ import os
 import re
 import subprocess
 import sys
+import tracemalloc
 from collections.abc import Callable
 from itertools import count, repeat
 from pathlib import Path
@@ -30,6 +31,7 @@ from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.sim import experiments, rerun
 from k8sedu.sim import Network, Recorder, scenario
 from k8sedu.trace import Trace
+from k8sedu.workload.arrivals import make_default
 
 ROOT = Path(__file__).parents[2]
 SPECIMENS = ROOT / "k8sedu" / "workload" / "specimens"
@@ -156,6 +158,56 @@ def test_the_estimate_refuses_no_run_that_fits(
     trace = system.simulate(duration_ms=6_000, frames=False, **settings)
     monkeypatch.setattr(limits.BARE_STEPS, "most", len(trace) * 3 // 2)
     assert system.simulate(duration_ms=6_000, frames=False, **settings) == trace
+
+
+DAY = {"nodes": 5_000, "duration": "24h"}
+TOO_LARGE: dict[str, Callable[[], object]] = {
+    "keys": lambda: etcd.run_commands([f"put k{number} 1" for number in range(15_000)]),
+    "versions": lambda: etcd.run_commands(["put a 1"] * 15_000),
+    "compacted": lambda: etcd.run_commands(
+        "".join(f"put k{n} 1\ncompact {n + 2}\n" for n in range(15_000))
+    ),
+    "borg": lambda: borg.simulate(nodes=50_000),
+    "borg for long": lambda: borg.simulate("at 5s crash m1", nodes=2_000, duration="6h"),
+    "mesos": lambda: mesos.simulate(make_default(0, 5_000)),
+    "kube": lambda: kube.simulate(**DAY),
+    "kube with a fault": lambda: kube.simulate("at 5s crash node-1", frames=False, **DAY),
+    "kube's fork": lambda: kube.simulate(heartbeat_ms=100, duration="1s").fork(duration="24h"),
+    "scheduler": lambda: scheduler.simulate(**DAY),
+}
+
+
+@pytest.mark.parametrize("name", TOO_LARGE)
+def test_a_run_that_cannot_finish_is_refused_before_it_starts(name: str) -> None:
+    """A run that has started would say after how many simulated seconds it has stopped."""
+    with pytest.raises(LimitError, match=r"^(?!after).* would (need|have) .*, but the limit is"):
+        TOO_LARGE[name]()
+
+
+@pytest.mark.parametrize(
+    "run",
+    [
+        lambda: etcd.run_commands([f"put k{n} 1" for n in range(900)], order=50, page_records=50),
+        lambda: etcd.run_commands(["put a 1"] * 900),
+        lambda: borg.simulate(nodes=120),
+        lambda: borg.simulate(make_default(0, 300)._replace(jobs=()), duration="2m"),
+        lambda: mesos.simulate(make_default(0, 120), duration="2s"),
+    ],
+)
+def test_the_estimate_of_the_memory_is_low(run, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A run is allowed if the limit is what it really needs."""
+    monkeypatch.setattr(memory_guard, "resident_bytes", lambda: 1)
+    tracemalloc.start()
+    try:
+        trace = run()
+        needed_bytes, _ = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    monkeypatch.setattr(limits.MEMORY, "most", needed_bytes // limits.MIB)
+    assert len(run()) == len(trace)
+    monkeypatch.setattr(limits.MEMORY, "most", needed_bytes // limits.MIB // 8)
+    with pytest.raises(LimitError, match="would need"):
+        run()
 
 
 # -- runs that grow too large ----------------------------------------------------------------------

@@ -3,7 +3,7 @@
 Read in this order:
 
 1. `simulate`: a workload under Borg, with failures of masters and machines
-2. `settings`: what a run depends on
+2. `settings`, `run_size`: what a run depends on; whether it can finish
 3. `machines`, `polls`: the tasks that are actually running, and how the master finds out about them
 4. `masters`, `scheduling`: elections and the replicated log; the scheduler process
 5. `users`, `estimates`: jobs and their usage; what the master expects them to use

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from k8sedu.borg.cluster_state.jobs import BorgJob, Requirement, Task
 from k8sedu.borg.job_lines import list_submitted_jobs
+from k8sedu.borg.sim.run_size import check_size
 from k8sedu.borg.sim.settings import Settings
 from k8sedu.borg.sim.world import World
 from k8sedu.host.gc_pauses import pause_gc
@@ -44,10 +45,7 @@ def drive(
     jobs = workload.jobs + list_submitted_jobs(settings.faults)
     parameters = parameters_of(workload._replace(jobs=jobs), **settings.plain())
     recorder = Recorder("borg", seed=seed, parameters=parameters, frames=frames)
-    polls = round(settings.duration_ms / settings.poll_every_ms)
-    # Each round of polls is a step, unless a fault leaves the cell without a master.
-    if polls > recorder.step_limit.most and not settings.faults:
-        raise recorder.step_limit.error(f"the run would have about {polls:,} polls, each a step")
+    check_size(workload, settings, recorder)
     with pause_gc():
         resumed_world = None
         if fork is not None:

@@ -22,7 +22,7 @@ from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.live import LiveCluster, capacity_of
 from k8sedu.kube.sim.rules import validate_rule_names
 from k8sedu.kube.sim.scripts import is_script, read_named_files
-from k8sedu.kube.sim.settings import READER, Settings
+from k8sedu.kube.sim.settings import READER, Settings, check_heartbeats
 from k8sedu.kube.sim.settling import LIMIT_MS, QUIET_MS, Settling
 from k8sedu.language import Words, plural
 from k8sedu.limits import DURATION, LINES, check_digits, shown
@@ -189,6 +189,7 @@ def _run_cluster(
     run_settings = settings._replace(duration_ms=duration_ms).checked()
     lines = tuple(sorted(faults, key=attrgetter("at_us")))
     _check_line_times(lines, run_settings)
+    check_heartbeats(settings.nodes, duration_ms=duration_ms, heartbeat_ms=settings.heartbeat_ms)
     quota = inputs.pop("replica_quota", None)
     end_us = run_settings.duration_ms * 1_000
     limit_us = end_us

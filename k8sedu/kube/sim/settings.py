@@ -12,7 +12,8 @@ from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.sim.errors import ClusterError
 from k8sedu.kube.sim.release_settings import read_release, read_stored_releases, resolve_releases
-from k8sedu.limits import DURATION, HOUR_MS, NODES
+from k8sedu.language import inflect
+from k8sedu.limits import DURATION, HEARTBEATS, HOUR_MS, NODES
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.settings import Reader, choice, positive, read_version, switch, whole_number_rule
 
@@ -119,6 +120,20 @@ class Settings(NamedTuple):
         k8sedu.kube.sim.errors.ClusterError: etcd_members is 2, expected one of 0, 1, 3, 5
         """
         return READER.read_group(self).fill_in_defaults()
+
+
+def check_heartbeats(nodes: int, *, duration_ms: float, heartbeat_ms: float) -> None:
+    """Refuse a run at once if it has too many heartbeats. Each is a write, though not a step.
+
+    Raises:
+        LimitError: they exceed `limits.HEARTBEATS`.
+    """
+    heartbeats = nodes * int(duration_ms // heartbeat_ms)
+    if heartbeats > HEARTBEATS.most:
+        raise HEARTBEATS.error(
+            f"a run of {duration_ms / 1000:,g} s with {nodes:,} {inflect(nodes, 'node')} would"
+            f" have {heartbeats:,} heartbeats"
+        )
 
 
 @settings_class

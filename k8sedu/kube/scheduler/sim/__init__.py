@@ -52,6 +52,7 @@ from k8sedu.kube.scheduler.sim.settings import (
 )
 from k8sedu.kube.scheduler.sim.sources import read_source, write_source
 from k8sedu.kube.sim.files import locate_manifests
+from k8sedu.kube.sim.settings import check_heartbeats
 from k8sedu.limits import NODES
 from k8sedu.loading.settings_classes import documents_settings
 from k8sedu.sim.faults import OneOrMoreFaults
@@ -232,6 +233,11 @@ def _record_run(
     inputs: Inputs, settings: Settings, call: Call, *, seed: int, frames: bool
 ) -> Trace:
     settings.checked(machine.name for machine in inputs.workload.machines)
+    check_heartbeats(
+        len(inputs.workload.machines),
+        duration_ms=settings.duration_ms,
+        heartbeat_ms=settings.heartbeat_ms,
+    )
     recorder = make_recorder(inputs, settings, seed=seed, frames=frames)
     with pause_gc(), recorder.running(call.duration_us):
         cluster = ScheduleCluster(inputs, settings, recorder, seed=seed)
