@@ -11,6 +11,7 @@ import re
 from k8sedu.homework.answers.names import find_required_names, names_of
 from k8sedu.homework.answers.places import places
 from k8sedu.homework.answers.submission import prepare
+from k8sedu.homework.answers.words_in_code import is_sentence
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.notebook import Cell, Notebook, checksum, metadata_of
 
@@ -62,8 +63,18 @@ def _list_changed_cells(notebook: Notebook) -> list[Cell]:
 
 
 def _is_template(assignment: Assignment, cell: Cell) -> bool:
-    """Return True if a cell is empty, or differs from its released text only in white space."""
+    """Return True if a cell is empty, or adds only white space, magics and short comments to its
+    released text.
+    """
     released_cells = places(assignment)
     place = released_cells.names.get(cell.grade_id)
-    released_words = [] if place is None else released_cells.texts[place].split()
-    return cell.source.split() in ([], released_words)
+    released = cell._replace(source="" if place is None else released_cells.texts[place])
+    return _list_words(cell) in ([], _list_words(released))
+
+
+def _list_words(cell: Cell) -> list[str]:
+    """Return the words of a cell. A comment counts if it is a sentence, which may be an answer."""
+    lines = _remove_magics(cell).splitlines()
+    if cell.kind == "code":
+        lines = [line for line in lines if not line.lstrip().startswith("#") or is_sentence(line)]
+    return " ".join(lines).split()

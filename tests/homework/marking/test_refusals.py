@@ -56,6 +56,13 @@ def change_answers(cells, change):
             cell["source"] = change("".join(cell["source"]))
 
 
+def change_code(cells, line):
+    """Put a line at the top of every answer cell with code."""
+    change_answers(
+        [cell for cell in cells if cell["cell_type"] == "code"], lambda text: line + text
+    )
+
+
 def add_cell(cells, kind, source, place=0):
     """Add a cell, by default at the top."""
     cells.insert(place, {"cell_type": kind, "metadata": {}, "source": source})
@@ -64,6 +71,8 @@ def add_cell(cells, kind, source, place=0):
 IDLE_CHANGES = {
     "spaces": lambda cells: change_answers(cells, lambda text: text.replace("\n", " \r\n") + "\n"),
     "emptied": lambda cells: change_answers(cells, lambda _: ""),
+    "comment": lambda cells: change_code(cells, "# Ada Lee\n"),
+    "magic": lambda cells: change_code(cells, "%pip install k8sedu\n"),
     "name": lambda cells: add_cell(cells, "markdown", "Ada Lee, group 4"),
     "installation": lambda cells: add_cell(cells, "code", "!pip install k8sedu\nimport os"),
 }
@@ -91,3 +100,9 @@ def test_a_handout_with_an_idle_change_has_no_answers(name, change):
 def test_an_added_cell_about_a_question_is_work(source, place):
     """The grader finds an answer wherever it stands."""
     assert not refuse_changed_handout("core", lambda cells: add_cell(cells, "code", source, place))
+
+
+@pytest.mark.parametrize("line", ["# I think that the larger side wins.\n", "answer = 1\n"])
+def test_a_sentence_or_a_statement_in_an_answer_cell_is_work(line):
+    """A poor attempt is an attempt."""
+    assert not refuse_changed_handout("core", lambda cells: change_code(cells, line))
