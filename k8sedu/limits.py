@@ -84,10 +84,7 @@ MACHINES = Limit("machines of a simulated or generated workload", 50_000, "machi
 TASKS = Limit("tasks of a simulated or generated workload", 500_000, "tasks")
 NODES = Limit("nodes of a simulated Kubernetes cluster", 5_000, "nodes")
 HEARTBEATS = Limit(
-    "heartbeats of all nodes in a Kubernetes run",
-    1_000_000,
-    "heartbeats",
-    "simulate a shorter time or fewer nodes, or raise heartbeat_ms",
+    "heartbeats of all nodes in a Kubernetes run", 1_000_000, "heartbeats", _SMALLER_RUN
 )
 LAB_NODES = Limit("nodes of a Kubernetes lab", 200, "nodes")
 PROXY_NODES = Limit("nodes of a kube-proxy run", 20, "nodes")

@@ -167,6 +167,7 @@ TOO_LARGE: dict[str, Callable[[], object]] = {
     "compacted": lambda: etcd.run_commands(
         "".join(f"put k{n} 1\ncompact {n + 2}\n" for n in range(15_000))
     ),
+    "script": lambda: etcd.simulate([f"at {3_000 + 10 * n}ms put k{n} v" for n in range(15_000)]),
     "borg": lambda: borg.simulate(nodes=50_000),
     "borg for long": lambda: borg.simulate("at 5s crash m1", nodes=2_000, duration="6h"),
     "mesos": lambda: mesos.simulate(make_default(0, 5_000)),

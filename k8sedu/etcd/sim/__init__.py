@@ -34,6 +34,7 @@ from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.sim.clients import Client, Operator
 from k8sedu.etcd.sim.member import Member, Wal
 from k8sedu.etcd.sim.replay import run_commands
+from k8sedu.etcd.sim.run_size import check_script_size
 from k8sedu.etcd.sim.waiting import BASE_TIMEOUT_MS
 from k8sedu.etcd.sim.wal_recovery import write_log
 from k8sedu.etcd.sim.world import Cluster
@@ -285,6 +286,8 @@ def _run_cluster(
 ) -> Trace:
     recorder = Recorder("etcd", seed=seed, parameters=parameters.frozen(), frames=frames)
     check_steps(parameters, recorder.step_limit)
+    if frames:
+        check_script_size(parameters.faults, parameters.duration_us)
     checks = frames if check is None else check
     new_world = partial(_build_cluster, parameters, recorder, seed=seed, checks=checks)
     return drive(new_world, parameters, FAULTS, fork)

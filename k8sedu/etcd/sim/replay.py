@@ -39,10 +39,10 @@ from k8sedu.etcd.etcdserver.server import Server
 from k8sedu.etcd.faults import list_subjects
 from k8sedu.etcd.frames import readable, store_frame, written_frame
 from k8sedu.etcd.revision import Revision
-from k8sedu.etcd.sim.replay_size import check_replay_size
+from k8sedu.etcd.sim.run_size import ADVICE, check_requests
 from k8sedu.etcd.sim.step_details import event_row
 from k8sedu.etcd.store.ranges import bounds
-from k8sedu.host.memory_guard import check_memory
+from k8sedu.host.memory_guard import check_memory, limit_memory
 from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.sim.outcomes import no_effect, refuse, waiting
 from k8sedu.sim.scenario import SimulationError
@@ -88,9 +88,10 @@ def run_commands(
         OrderError, PageSizeError: the size of a tree is not valid.
         LimitError: the steps need too much memory.
     """
-    return Replay(
-        order=cast("int", order), page_records=cast("int", page_records), release=release
-    ).run(lines)
+    with limit_memory(lambda problem: f"the run {problem}; {ADVICE}"):
+        return Replay(
+            order=cast("int", order), page_records=cast("int", page_records), release=release
+        ).run(lines)
 
 
 def fork_commands(
@@ -153,7 +154,7 @@ class Replay:
         commands = tuple(map(short_form, commands_in(lines)))
         shared_count = self._count_shared_commands(commands)
         requests = [parse(command) for command in commands[shared_count:]]
-        check_replay_size(requests)
+        check_requests(requests)
         # Without new commands, the run is a prefix of the recorded steps, and needs no rewinding.
         if requests and shared_count < len(self._commands):
             self._rewind_to(shared_count)

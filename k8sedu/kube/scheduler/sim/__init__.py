@@ -122,7 +122,8 @@ def _are_extras_applied(run: Trace, arguments: Mapping[str, Any]) -> bool:
     ),
     Need(
         "toleration_s grace_period_ms monitor_ms heartbeat_ms",
-        has_machine_fault,
+        # Rare heartbeats make a node look failed, too.
+        lambda run, arguments: has_machine_fault(run, arguments) or run.where("machine_down"),
         "no node fails in the script",
     ),
     Need(

@@ -9,13 +9,34 @@ from collections.abc import Iterable
 from typing import Any
 
 from k8sedu.etcd.api import CompactionRequest, DeleteRangeRequest, PutRequest, TxnRequest
+from k8sedu.etcd.commands import FORMS, parse
 from k8sedu.host.memory_guard import check_estimate
+from k8sedu.limits import MEMORY, MIB
+from k8sedu.sim.faults import Fault
 
+ADVICE = "use fewer commands"
 RECORD_BYTES = 30
 """The least that each record of the store adds to the frames of a put. Small pages need 70."""
 
 
-def check_replay_size(requests: Iterable[Any]) -> None:
+def check_script_size(faults: Iterable[Fault], duration_us: int) -> None:
+    """Estimate what the requests of a script need, supposing that the cluster serves them.
+
+    Raises:
+        LimitError: they need more than `limits.MEMORY`.
+    """
+    lines = [
+        fault.arguments["data"]
+        for fault in faults
+        if fault.kind == "request" and fault.at_us < duration_us
+    ]
+    # A lab checks its script before each fork, so a short one is not even parsed.
+    if RECORD_BYTES * len(lines) ** 2 > MEMORY.most * MIB:
+        commands = (line for line in lines if line.partition(" ")[0] in FORMS)
+        check_requests(map(parse, commands), f"{ADVICE}, or pass frames=False")
+
+
+def check_requests(requests: Iterable[Any], advice: str = ADVICE) -> None:
     """Estimate from below what the requests need.
 
     Raises:
@@ -36,6 +57,4 @@ def check_replay_size(requests: Iterable[Any]) -> None:
             live_keys.clear()
         elif isinstance(request, CompactionRequest):
             record_count = len(live_keys)
-    check_estimate(
-        f"the steps of {put_count:,} puts", shown_records * RECORD_BYTES, "use fewer commands"
-    )
+    check_estimate(f"the steps of {put_count:,} puts", shown_records * RECORD_BYTES, advice)
