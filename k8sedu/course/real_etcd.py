@@ -11,6 +11,7 @@ from k8sedu.etcd import specimens
 from k8sedu.etcd.views.lease.charts import countdowns
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import colour
 from k8sedu.trace import Trace
 
@@ -24,6 +25,7 @@ LEASE = Words("A real lease of {} s lasts {:.1f} s", "真实的 {} 秒租约持�
 SIZE = (6.4, 3.4)
 
 
+@keep_text_plain()
 def plot_failovers(model_ms: Iterable[float]) -> Axes:
     """Plot the share of crashes after which a leader has been elected, by time since the crash."""
     model = sorted(model_ms)
@@ -58,6 +60,7 @@ def _compute_ttl_curve(run: Trace) -> list[tuple[float, float]]:
     return points
 
 
+@keep_text_plain()
 def plot_lease(run: Trace) -> Axes:
     """Plot the remaining TTL of a run's first lease and of the real one, from their grants on."""
     real = specimens.lease_failover()

@@ -20,6 +20,7 @@ from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.plots.incidents import Incident, mark
 from k8sedu.stage.plots.legends import draw_legend_below
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import chart_without_time
@@ -53,6 +54,7 @@ class _Failover(NamedTuple):
     phases: dict[str, float]
 
 
+@keep_text_plain()
 def polling_chart(
     loads: Sequence[Load],
     *,
@@ -139,6 +141,7 @@ def _measure_phases(trace: Trace, loss: Step) -> dict[str, float]:
 
 
 @chart_without_time
+@keep_text_plain()
 def failover_chart(
     trace: Trace, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:
@@ -146,6 +149,7 @@ def failover_chart(
     return recovery_timeline({"Borg": trace}, ax=ax, language=language, theme=theme)
 
 
+@keep_text_plain()
 def recovery_timeline(
     traces: Mapping[str, Trace],
     *,
@@ -242,6 +246,7 @@ def _align_incidents(rows: Sequence[_Failover]) -> Iterator[Incident]:
         yield incident._replace(text=text)
 
 
+@keep_text_plain()
 def head_of_line(
     traces: Mapping[str, Trace],
     *,

@@ -85,6 +85,7 @@ def compaction_chart(
     return ax
 
 
+@keep_text_plain()
 def switches_chart(
     found: Sequence[SwitchCount],
     *,

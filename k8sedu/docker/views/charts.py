@@ -15,6 +15,7 @@ from k8sedu.docker.views.film import require_docker_steps
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import CRASHES, IS_BACK, find_incidents_by_kind, mark
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import VERSION_COLORS, Theme, colour
 from k8sedu.stage.signatures import chart_in_microseconds, chart_without_time
 from k8sedu.trace import Step, Trace
@@ -27,6 +28,7 @@ _CHARACTER_SHARE = 0.012
 
 
 @chart_without_time
+@keep_text_plain()
 def growth_chart(
     trace: Trace, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:
@@ -91,6 +93,7 @@ def growth(trace: Trace) -> pd.DataFrame:
 
 
 @chart_in_microseconds
+@keep_text_plain()
 def address_timeline(
     trace: Trace, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:

@@ -23,6 +23,7 @@ from k8sedu.kube.views.looks import POD_LOOKS, pod_state
 from k8sedu.kube.views.pod_spans import RunError
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import chart_without_time
 from k8sedu.trace import Frozen, Trace
@@ -59,6 +60,7 @@ class Spot(NamedTuple):
 
 @chart_without_time
 @takes("at_s")
+@keep_text_plain()
 def object_map(
     trace: Trace,
     ax: Axes | None = None,

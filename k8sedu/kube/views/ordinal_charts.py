@@ -17,6 +17,7 @@ from k8sedu.kube.views.pod_spans import spans
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import mark
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import VERSION_COLORS, Theme, colour
 from k8sedu.stage.signatures import cluster_chart
 from k8sedu.trace import Frozen, Trace
@@ -41,6 +42,7 @@ class Stay(NamedTuple):
 
 @cluster_chart
 @takes("name", unlisted=["start_s", "end_s"])
+@keep_text_plain()
 def ordinal_timeline(
     trace: Trace,
     ax: Axes | None = None,

@@ -15,6 +15,7 @@ from k8sedu.kube.views.scaling_run import Moment, ScalingRun, duration_text, sca
 from k8sedu.language import Words, inflect, localize
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import mark
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import chart_in_microseconds
 from k8sedu.trace import Trace
@@ -42,6 +43,7 @@ CURVE_HEIGHT = 0.8
 
 @chart_in_microseconds
 @takes("service")
+@keep_text_plain()
 def scaling_timeline(
     trace: Trace,
     ax: Axes | None = None,

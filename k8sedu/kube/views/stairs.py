@@ -15,6 +15,7 @@ from matplotlib.axes import Axes
 
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.trace import Step, Trace
 
@@ -112,6 +113,7 @@ def climb_table(trace: Trace, *, since_s: float) -> pd.DataFrame:
     return pd.DataFrame(rows, columns=[name.in_() for name in HEAD])
 
 
+@keep_text_plain()
 def staircase(
     runs: Mapping[str, Trace],
     ax: Axes | None = None,

@@ -23,6 +23,7 @@ from k8sedu.kube.views.pod_spans import Span, changes, object_key, spans
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import mark
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, color_versions, colour
 from k8sedu.stage.signatures import cluster_chart
 from k8sedu.trace import Frozen, Trace
@@ -40,6 +41,7 @@ CHECK = Path([(-1.0, 0.0), (-0.3, -0.8), (1.0, 0.9)])
 
 @cluster_chart
 @takes("daemon_set", unlisted=["start_s", "end_s"])
+@keep_text_plain()
 def node_timeline(
     trace: Trace,
     ax: Axes | None = None,
@@ -193,6 +195,7 @@ class JobAttempt(NamedTuple):
 
 @cluster_chart
 @takes("job", unlisted=["start_s", "end_s"])
+@keep_text_plain()
 def job_timeline(
     trace: Trace,
     ax: Axes | None = None,

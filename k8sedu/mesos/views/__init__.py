@@ -27,6 +27,7 @@ from k8sedu.stage.animation.lecture import halo_box, lecture, picture
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.stage.layout.labels import Labels, label_names
 from k8sedu.stage.layout.text_styles import body_right, body_text, bold_text
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
@@ -170,6 +171,7 @@ MASTER = {
 
 
 @chart_in_microseconds
+@keep_text_plain()
 def share_timeline(
     trace: Trace, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:

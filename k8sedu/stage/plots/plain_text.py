@@ -9,12 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-import matplotlib as mpl
-from matplotlib.axis import Axis
-from matplotlib.figure import Figure
-from matplotlib.text import Text
+if TYPE_CHECKING:  # a module with animations and charts must load without matplotlib
+    from matplotlib.figure import Figure
+    from matplotlib.text import Text
 
 NUMBER_FORMULA = "$\\mathdefault{"
 """How matplotlib begins a tick that is a formula, as on a logarithmic axis."""
@@ -35,6 +34,8 @@ _drawing: ContextVar[_Drawing | None] = ContextVar("drawing", default=None)
 @contextmanager
 def keep_text_plain() -> Iterator[None]:
     """Let no `$` begin a formula in the charts of this block, or of this decorated function."""
+    import matplotlib as mpl
+
     if _drawing.get() is not None:
         yield
         return
@@ -53,6 +54,8 @@ def keep_text_plain() -> Iterator[None]:
 
 def note_figure(figure: Figure, *, is_new: bool) -> None:
     """Note that a chart is about to draw in a figure."""
+    import matplotlib as mpl
+
     drawing = _drawing.get()
     if drawing is not None and figure not in drawing.earlier_texts:
         # Listing the texts creates the ticks of the user's own Axes.
@@ -75,6 +78,9 @@ def mark_plain_texts(figure: Figure) -> None:
 
 def list_texts(figure: Figure) -> list[Text]:
     """Return all texts of a figure."""
+    from matplotlib.axis import Axis
+    from matplotlib.text import Text
+
     for axis in figure.findobj(Axis):
         axis.get_ticklabels(which="both")  # ticks get their texts only when asked
     return figure.findobj(Text)

@@ -14,6 +14,7 @@ from matplotlib.axes import Axes
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import mark
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import chart_in_microseconds
 from k8sedu.swarm.mode.task import STATES
@@ -26,6 +27,7 @@ from k8sedu.workload.views.incidents import incidents_of
 
 @chart_in_microseconds
 @takes(required=["service"])
+@keep_text_plain()
 def version_timeline(
     trace: Trace,
     service: str,
@@ -100,6 +102,7 @@ def version_timeline(
 
 @chart_in_microseconds
 @takes(required=["service"])
+@keep_text_plain()
 def slot_timeline(
     trace: Trace,
     service: str,
@@ -153,6 +156,7 @@ def slot_timeline(
 
 
 @chart_in_microseconds
+@keep_text_plain()
 def manager_timeline(
     trace: Trace, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:

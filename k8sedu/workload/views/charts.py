@@ -14,6 +14,7 @@ from matplotlib.axes import Axes
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import mark
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.plots.time_chart import TimeScale, period_of
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import chart
@@ -30,6 +31,7 @@ SHADES = ("blue", "orange", "green", "purple", "sky", "vermillion")
 
 @chart
 @takes("resource")
+@keep_text_plain()
 def utilization_chart(
     trace: Trace,
     *,
@@ -45,6 +47,7 @@ def utilization_chart(
     return _draw_utilization(trace, scale, resource, ax=ax, language=language, theme=theme)
 
 
+@keep_text_plain()
 def utilisation_timeline(
     trace: Trace,
     *,
@@ -114,6 +117,7 @@ def _sum_requests(trace: Trace, steps: Iterable[Step], resource: str) -> list[tu
     return [*points, (trace.duration_us, used / capacity)]
 
 
+@keep_text_plain()
 def wait_cdf(
     traces: Mapping[str, Trace],
     *,

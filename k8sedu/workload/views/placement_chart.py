@@ -36,6 +36,7 @@ from k8sedu.stage.plots.incidents import (
 )
 from k8sedu.stage.plots.legends import draw_legend_below
 from k8sedu.stage.plots.ordinary_axes import settle_layout
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.descriptions import Description
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme, colour
@@ -133,6 +134,7 @@ class _Plan(NamedTuple):
 
 @chart
 @takes("only")
+@keep_text_plain()
 def placement_timeline(
     run: Trace,
     *,
@@ -159,6 +161,7 @@ def placement_timeline(
     )
 
 
+@keep_text_plain()
 def draw_placements(
     run: Trace,
     explain: Callable[[str], Words],

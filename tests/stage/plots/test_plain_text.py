@@ -1,5 +1,8 @@
 """A `$` in a user's value stays text in every chart, and the user's own formulas stay formulas."""
 
+import ast
+from pathlib import Path
+
 import matplotlib as mpl
 import matplotlib.pyplot as plt
 import pytest
@@ -11,6 +14,7 @@ from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.plain_text import keep_text_plain, list_texts
 from k8sedu.trace.verbs import verbs_of
 from k8sedu.workload.arrivals import make_default
+from k8sedu.workload.views.charts import wait_cdf
 
 VALUES = ["$5-$10", "$HOME_$USER_"]
 """As formulas, the first would lose its signs, and the second is an error."""
@@ -66,6 +70,32 @@ def test_no_view_has_a_formula(system):
         assert list_formulas(ax) == [], view
         drawn_count += shows(ax, VALUES[1])
     assert drawn_count
+
+
+def test_every_chart_of_a_system_keeps_its_text_plain():
+    """A user may call a chart's function directly, and not through `run.plot`."""
+    package = Path(k8sedu.__file__).parent
+    paths = [path for path in package.rglob("*.py") if package / "stage" not in path.parents]
+    sources = [path.read_text(encoding="utf-8") for path in paths]
+    decorators = {
+        node.name: [ast.unparse(decorator) for decorator in node.decorator_list]
+        for source in sources
+        if "Axes" in source
+        for node in ast.parse(source).body
+        if isinstance(node, ast.FunctionDef)
+        and node.returns
+        and "Axes" in ast.unparse(node.returns)
+    }
+    unguarded = [name for name in decorators if "keep_text_plain()" not in decorators[name]]
+    assert "wait_cdf" in decorators
+    assert [name for name in unguarded if not name.startswith("_")] == []
+
+
+def test_a_chart_that_is_called_directly():
+    """The labels of the runs are in its legend."""
+    ax = wait_cdf(dict.fromkeys(VALUES, borg.simulate(duration="5s")))
+    assert shows(ax, VALUES[1])
+    assert list_formulas(ax) == []
 
 
 def test_titles_and_labels_of_a_comparison():

@@ -13,6 +13,7 @@ from k8sedu.language import Words, plural, say
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import mark
 from k8sedu.stage.plots.legends import draw_legend_below
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.plots.time_chart import TimeScale, choose_lanes, period_of
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import chart
@@ -73,6 +74,7 @@ def _records_usage(trace: Trace) -> bool:
 
 @chart
 @takes("resource", "only")
+@keep_text_plain()
 def usage_chart(
     trace: Trace,
     *,
@@ -95,6 +97,7 @@ def usage_chart(
 
 @chart
 @takes("resource")
+@keep_text_plain()
 def utilization_chart(
     trace: Trace,
     *,

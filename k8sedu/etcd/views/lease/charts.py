@@ -22,6 +22,7 @@ from k8sedu.language import Words, plural
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.plots.figure import figure
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.plots.time_chart import Layout, choose_lanes, period_of, time_chart
 from k8sedu.stage.scenes.axis import HEIGHT
 from k8sedu.stage.scenes.descriptions import StateRow
@@ -104,6 +105,7 @@ def _finish_countdown(lease: int, running: dict[int, tuple[int, int]], end_us: i
     return Countdown(lease, start_us, end_us, ttl_us)
 
 
+@keep_text_plain()
 def lease_timeline(
     trace: Trace, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:
@@ -121,6 +123,7 @@ def lease_timeline(
 
 @chart
 @takes("only")
+@keep_text_plain()
 def lease_chart(
     trace: Trace,
     *,
@@ -241,6 +244,7 @@ def _describe_saving(rows: list[Any]) -> Words:
     return Words(en, zh)
 
 
+@keep_text_plain()
 def keep_alive_bars(
     costs: Iterable[Any],
     *,

@@ -11,6 +11,7 @@ from k8sedu.etcd.views.requests.drawing import Drawing
 from k8sedu.etcd.views.requests.film import choose_beats
 from k8sedu.etcd.views.requests.history import Exchange, History, Period
 from k8sedu.etcd.views.requests.layout import Sheet
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.plots.time_chart import Layout, time_chart
 from k8sedu.stage.scenes.axis import HEIGHT
 from k8sedu.stage.scenes.forms import PAGE, SLIDE
@@ -20,6 +21,7 @@ from k8sedu.trace import Trace
 
 
 @chart
+@keep_text_plain()
 def request_chart(
     trace: Trace,
     *,

@@ -14,6 +14,7 @@ from k8sedu.etcd.views.term_revision.history import TermHistory
 from k8sedu.etcd.views.term_revision.layout import Sheet, axis_of
 from k8sedu.language import Words
 from k8sedu.stage.layout.text_styles import body_right
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.plots.time_chart import Layout, choose_lanes, period_of, time_chart
 from k8sedu.stage.scenes.axis import HEIGHT
 from k8sedu.stage.scenes.descriptions import Description
@@ -34,6 +35,7 @@ NAME_X = -9
 
 @chart
 @takes("only")
+@keep_text_plain()
 def term_chart(
     trace: Trace,
     *,

@@ -27,6 +27,7 @@ from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.plots.figure import figure
 from k8sedu.stage.plots.incidents import Incident, mark
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.plots.time_chart import TimeScale, period_of, time_chart
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.stage.scenes.descriptions import StateRow
@@ -87,6 +88,7 @@ def _to_point(row: Point | Mapping[str, Any]) -> Point:
     return Point(int(row["at_ms"] * 1000), row["raft_term"], row["revision"])
 
 
+@keep_text_plain()
 def term_revision_timeline(
     source: Source, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:
@@ -153,6 +155,7 @@ def received(trace: Trace) -> tuple[Received, ...]:
 
 
 @chart
+@keep_text_plain()
 def watch_chart(
     trace: Trace,
     *,
@@ -167,6 +170,7 @@ def watch_chart(
     return _draw_watches(trace, scale, ax=ax, language=language, theme=theme)
 
 
+@keep_text_plain()
 def watch_lanes(
     trace: Trace, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:

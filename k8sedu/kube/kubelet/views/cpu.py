@@ -19,11 +19,13 @@ from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.kubelet.cgroups import PERIOD_US, Stretch, list_run_intervals
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 
 LIMITS = ("200m", "500m", "1")
 
 
+@keep_text_plain()
 def cpu_timeline(
     work_ms: int = 50,
     limits: Sequence[str] = LIMITS,

@@ -21,6 +21,7 @@ from k8sedu.kube.kubelet.views.picture.parts import ALL_PARTS
 from k8sedu.kube.kubelet.views.picture.states import SECOND_US
 from k8sedu.language import Words, say
 from k8sedu.stage.plots import time_chart
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.axis import HEIGHT, TimeAxis
 from k8sedu.stage.scenes.forms import Period
 from k8sedu.stage.scenes.text_metrics import widest
@@ -66,6 +67,7 @@ class Containers(NamedTuple):
 
 @chart
 @takes("pod", unlisted=["start_s", "end_s"])
+@keep_text_plain()
 def lane_chart(
     trace: Trace,
     *,
@@ -87,6 +89,7 @@ def lane_chart(
 
 @cluster_chart
 @takes("pod", unlisted=["start_s", "end_s"])
+@keep_text_plain()
 def container_timeline(
     trace: Trace,
     ax: Axes | None = None,

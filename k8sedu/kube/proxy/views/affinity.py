@@ -17,6 +17,7 @@ from k8sedu.kube.proxy.views.packet.film import WalkError
 from k8sedu.kube.proxy.views.spread import ROLES
 from k8sedu.language import Words, plural
 from k8sedu.stage.plots import charts
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 
 # The figure's size, in inches.
@@ -31,6 +32,7 @@ _CELL_HEIGHT = 0.8
 _MAX_LABELED_COLUMNS = 32
 
 
+@keep_text_plain()
 def affinity_chart(
     walks: Iterable[Walk],
     *,

@@ -20,6 +20,7 @@ from matplotlib.ticker import FuncFormatter, NullFormatter
 from k8sedu.kube.proxy.views.packet.film import WalkError
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 
 ROLES = {"userspace": "purple", "iptables": "orange", "ipvs": "blue", "nftables": "green"}
@@ -50,6 +51,7 @@ def _require_costs(costs: Iterable[Any]) -> list[Any]:
     return cost_list
 
 
+@keep_text_plain()
 def rules_chart(
     costs: Iterable[Any],
     *,
@@ -72,6 +74,7 @@ def rules_chart(
     )
 
 
+@keep_text_plain()
 def first_packet_chart(
     costs: Iterable[Any],
     *,
@@ -95,6 +98,7 @@ def first_packet_chart(
     )
 
 
+@keep_text_plain()
 def rewrite_chart(
     costs: Iterable[Any],
     *,
@@ -233,6 +237,7 @@ def _color_of(mode: str, theme: Theme) -> str:
     return colour(ROLES.get(mode, "grey"), theme)
 
 
+@keep_text_plain()
 def cost_curves(
     costs: Iterable[Any],
     *,

@@ -29,6 +29,7 @@ from k8sedu.stage.plots import charts, incidents
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.plots.incidents import Incident
 from k8sedu.stage.plots.legends import draw_legend_below
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.plots.time_chart import TimeScale, period_of
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.theme import Theme, colour
@@ -122,6 +123,7 @@ def _index_by_mode(traces: Traces) -> dict[str, Trace]:
 
 
 @chart
+@keep_text_plain()
 def failover_chart(
     trace: Trace,
     *,
@@ -142,6 +144,7 @@ def failover_chart(
     return _draw_failovers(by_mode, TimeScale(*period), ax=ax, language=language, theme=theme)
 
 
+@keep_text_plain()
 def failover_timeline(
     traces: Traces, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:

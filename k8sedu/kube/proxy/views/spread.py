@@ -27,6 +27,7 @@ from k8sedu.kube.proxy.views.runs.tables import connections_of
 from k8sedu.language import Words, inflect
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.stage.plots import charts
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.trace import Trace
 
@@ -117,6 +118,7 @@ def _build_rows(
     return rows
 
 
+@keep_text_plain()
 def distribution_chart(
     walks: Walks | Trace,
     *,

@@ -18,6 +18,7 @@ from k8sedu.kube.scheduler.explain.comparison import Comparison, Side
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.theme import Theme, colour
 
@@ -59,6 +60,7 @@ def imbalance_table(comparison: Comparison) -> pd.DataFrame:
     return pd.DataFrame(rows).set_index(["resource", "profile"])
 
 
+@keep_text_plain()
 def imbalance_chart(
     comparison: Comparison,
     *,

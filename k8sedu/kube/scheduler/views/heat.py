@@ -21,6 +21,7 @@ from k8sedu.kube.scheduler.views.plugin_colors import short_name, summarize_reas
 from k8sedu.language import Words, say
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.theme import Theme, colour
 
@@ -49,6 +50,7 @@ _ROW_HEIGHT = 0.3
 _HEIGHT_WITHOUT_ROWS = 1.6
 
 
+@keep_text_plain()
 def heat_map(
     explanation: Explanation,
     values: Values = "weighted",

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from matplotlib.axes import Axes
 
 from k8sedu.kube.scheduler.views.plugin_colors import word_reason
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.stage.signatures import chart
 from k8sedu.trace import Trace
@@ -16,6 +17,7 @@ from k8sedu.workload.views.placement_chart import draw_placements
 
 @chart
 @takes("only")
+@keep_text_plain()
 def placement_timeline(
     run: Trace,
     *,

@@ -21,6 +21,7 @@ from k8sedu.kube.api import selectors
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.theme import Theme, colour
 
@@ -99,6 +100,7 @@ def _read_selector(selector: Any) -> selectors.Selector:
     return selectors.of_labels(selector) if isinstance(selector, Mapping) else selector
 
 
+@keep_text_plain()
 def spread_chart(
     cluster: Any,
     selector: Any = None,

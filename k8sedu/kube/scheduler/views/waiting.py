@@ -24,6 +24,7 @@ from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.plots.incidents import mark
 from k8sedu.stage.plots.legends import draw_legend_below
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.plots.time_chart import TimeScale, period_of
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
@@ -124,6 +125,7 @@ def _list_pod_states(kube: KubeParts) -> Iterator[tuple[str, tuple[str, int]]]:
 
 @chart
 @takes("pods")
+@keep_text_plain()
 def queue_chart(
     trace: Trace,
     *,
@@ -139,6 +141,7 @@ def queue_chart(
     return _draw_queues(trace, scale, pods, ax=ax, language=language, theme=theme)
 
 
+@keep_text_plain()
 def queue_timeline(
     trace: Trace,
     *,

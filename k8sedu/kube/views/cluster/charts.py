@@ -32,6 +32,7 @@ from k8sedu.language import Words, plural
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import mark
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import cluster_chart
 from k8sedu.trace import Frozen, Trace
@@ -45,6 +46,7 @@ _LOSS_ROW_Y = -0.6
 
 @cluster_chart
 @takes("deployment", unlisted=["start_s", "end_s"])
+@keep_text_plain()
 def rollout_timeline(
     trace: Trace,
     ax: Axes | None = None,
@@ -277,6 +279,7 @@ def _count_requests(frame: Frozen | None, key: str, outcome: str) -> int:
 
 @cluster_chart
 @takes(unlisted=["start_s", "end_s"])
+@keep_text_plain()
 def pod_timeline(
     trace: Trace,
     ax: Axes | None = None,

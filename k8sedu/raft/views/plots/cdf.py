@@ -22,6 +22,7 @@ from k8sedu.raft.papers.digitized_curves import PAPER
 from k8sedu.raft.views.plots import sentences
 from k8sedu.raft.views.plots.canvas import NUMBERS_IN, Canvas
 from k8sedu.raft.views.plots.chart_key import SMALL
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import SERIES_COLORS, Theme
 
@@ -33,6 +34,7 @@ LABEL_SHARES = (0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2, 0.9)
 """Possible places for a name on its curve, best first."""
 
 
+@keep_text_plain()
 def election_cdf(
     curves: Mapping[str, Curve] | Iterable[Curve],
     *,

@@ -38,6 +38,7 @@ from k8sedu.raft.views.words import list_long_names, term_role
 from k8sedu.sim.network_faults import name_sides
 from k8sedu.stage.animation.story import Point, choose_steps
 from k8sedu.stage.layout.labels import fit_sentence
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.plots.time_chart import SECOND_US, choose_lanes, label_seconds
 from k8sedu.stage.scenes.descriptions import Fact
 from k8sedu.stage.scenes.text_metrics import fit
@@ -77,6 +78,7 @@ ABSENT = {"stopped": Words("stopped", "已停止"), "paused": Words("paused", "�
 ABSENCE_ICONS = {"stopped": (FAULTS["crash"].icon, "bad"), "paused": (FAULTS["pause"].icon, "ink")}
 
 
+@keep_text_plain()
 def term_timeline(
     trace: Trace,
     *,
@@ -274,6 +276,7 @@ def _label_with_skipped_count(point: Point) -> Words:
 # -- messages --------------------------------------------------------------------------------------
 
 
+@keep_text_plain()
 def message_lanes(
     trace: Trace,
     *,
@@ -392,6 +395,7 @@ def _add_message_legend(canvas: Canvas, messages: list[Flight]) -> None:
 # -- commits ---------------------------------------------------------------------------------------
 
 
+@keep_text_plain()
 def commit_timeline(
     trace: Trace,
     *,

@@ -27,6 +27,7 @@ from k8sedu.sim.outcomes import name_outcome
 from k8sedu.stage.plots import charts, incidents
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.plots.legends import draw_legend_below
+from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.plots.time_chart import (
     SECOND_US,
     choose_lanes,
@@ -78,6 +79,7 @@ _ALL_LINES_HEIGHT = 0.7
 
 @chart
 @takes("only")
+@keep_text_plain()
 def routing_chart(
     trace: Trace,
     *,
