@@ -17,6 +17,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from contextvars import ContextVar
 from itertools import chain
 from typing import Any, Protocol
 
@@ -26,10 +27,15 @@ from k8sedu.host.progress import Task, task
 from k8sedu.language import Words
 from k8sedu.limits import BARE_STEPS, STEPS, Limit
 from k8sedu.trace import Frozen, Step, Trace
+from k8sedu.trace.packed_steps import PackedStep, pack_steps
 
 CHECK_INTERVAL = 256
 """The number of steps between two checks of a run's size."""
 SIMULATING = Words("Simulating {}", "正在模拟 {}")
+RECENT_SEALS = 4
+"""The steps of this many last checkpoints are never compressed; see `pack_old_steps`."""
+
+_is_packing: ContextVar[bool] = ContextVar("is_packing", default=False)
 
 
 class RecorderError(K8sEduError, ValueError):
@@ -47,10 +53,27 @@ class Archive(Protocol):
         ...
 
 
-class Sealed(tuple[Step, ...]):
+class Sealed(list[Step]):
     """Steps before a checkpoint, which the checkpoint keeps without reading them."""
 
     __slots__ = ()
+
+    def pack(self) -> None:
+        """Compress the frames in place, so that no checkpoint keeps the plain ones."""
+        if self and not isinstance(self[0], PackedStep):
+            self[:] = pack_steps(self)
+
+
+@contextmanager
+def pack_old_steps() -> Iterator[None]:
+    """Let each checkpoint in this block compress the frames of much earlier steps. A lab does this
+    while it extends its run, because it seldom reads those frames again.
+    """
+    token = _is_packing.set(True)
+    try:
+        yield
+    finally:
+        _is_packing.reset(token)
 
 
 class Recorder:
@@ -178,6 +201,9 @@ class Recorder:
         self._sealed += (Sealed(self._steps),)
         self._first_index += len(self._steps)
         self._steps = []
+        if _is_packing.get():
+            for steps in self._sealed[:-RECENT_SEALS]:
+                steps.pack()
 
     def recent(self) -> tuple[Step, ...]:
         """Return the steps that are still in memory, not in an archive."""

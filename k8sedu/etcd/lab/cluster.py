@@ -83,6 +83,11 @@ class ClusterLab(ScriptLab):
         title = title or self.default_title
         return LabFilm.of(trace, self.draw_view(trace), title, has_members=not self.draws_members)
 
+    def list_films(self) -> Sequence[Document]:
+        """Return the film on screen, and the view's own film from which it is drawn."""
+        live = self.history.done.live
+        return (self.film, live.view.document) if isinstance(live, LabFilm) else (self.film,)
+
     def list_controls(self) -> Sequence[Control]:
         """Return the controls that add lines."""
         return CRASH_LEADER, RESTART_MEMBERS, build_loss_slider(self.trace)

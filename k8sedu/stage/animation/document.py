@@ -27,6 +27,7 @@ from k8sedu.stage.animation.script_panel import ScriptPanel
 from k8sedu.stage.scenes.forms import Staging
 from k8sedu.stage.scenes.parts import NO_PARTS, Parts
 from k8sedu.stage.scenes.scene import Scene
+from k8sedu.trace.packing import PackedList
 
 OBJECTS_PER_STEP = 15
 """A step with more objects than this counts as several steps toward `LONG_RUN`."""
@@ -312,6 +313,10 @@ class CheckedFrames(Sequence[Frame]):
 
     __hash__ = None  # type: ignore[assignment] # a document cannot be hashed either
 
+    def time_of(self, step: int) -> int:
+        """Return the time of a frame, without drawing it if that can be avoided."""
+        return self[step].time_us
+
 
 class LazyFrames(CheckedFrames):
     """Frames that build on each other, so all are drawn when the first one is read.
@@ -341,6 +346,10 @@ class LazyFrames(CheckedFrames):
         )
         _check_frames(frames)
         return frames
+
+    def time_of(self, step: int) -> int:
+        """Return the time of a frame. Only that of the last one can be known without drawing."""
+        return self.last_us if step == -1 and self.last_us is not None else super().time_of(step)
 
     def __len__(self) -> int:
         """Return the number of frames without drawing them."""
@@ -386,16 +395,35 @@ class FramesOnDemand(CheckedFrames):
         self.arrange = arrange
         self.drawn: dict[int, Frame] = {}
         self._draw = draw
+        self._packed: PackedList[Frame] | None = None
 
     @property
     def is_long(self) -> bool:
         """Whether drawing all frames would keep the reader waiting."""
         return len(self) * max(self.objects / OBJECTS_PER_STEP, 1) > LONG_RUN.most
 
+    def time_of(self, step: int) -> int:
+        """Return the time of a frame without drawing it."""
+        return self.times_us[step]
+
     def release(self) -> None:
         """Free the frames. They are drawn again when they are read."""
         self.drawn.clear()
         vars(self).pop("_frames", None)
+
+    @property
+    def is_packed(self) -> bool:
+        """Whether the frames are read from their compressed form."""
+        return self._packed is not None
+
+    def pack(self) -> None:
+        """Draw and compress all frames, and free them and everything that they were drawn from."""
+        if self._packed is None:
+            self._packed = PackedList.of(self)
+            self.redraw = None
+            self.arrange = None
+        self._draw = self._packed.__getitem__
+        self.release()
 
     @cached_property
     def _frames(self) -> tuple[Frame, ...]:
@@ -444,11 +472,7 @@ def count_objects(frames: Sequence[Frame]) -> float:
 
 def time_of(frames: Sequence[Frame], step: int) -> int:
     """Return the time of one of these frames, without drawing it if that can be avoided."""
-    if isinstance(frames, FramesOnDemand):
-        return frames.times_us[step]
-    if step == -1 and isinstance(frames, LazyFrames) and frames.last_us is not None:
-        return frames.last_us
-    return frames[step].time_us
+    return frames.time_of(step) if isinstance(frames, CheckedFrames) else frames[step].time_us
 
 
 def map_scenes(frames: Sequence[Frame], change: Callable[[int, Scene], Scene]) -> Sequence[Frame]:

@@ -94,6 +94,20 @@ class _MaskedFrames(FramesOnDemand):
         super().release()
         self.mask = Mask(self.mask.parts, self.mask.visible)  # the old one remembers every shape
 
+    @property
+    def is_packed(self) -> bool:
+        return not isinstance(self.source, FramesOnDemand) or self.source.is_packed
+
+    def pack(self) -> None:
+        """Compress only the source, because masking it again is cheap."""
+        if isinstance(self.source, FramesOnDemand):
+            self.source.pack()
+        self._draw = self._draw_frame
+        if self.drawn or "_sample" in vars(self):
+            vars(self).pop("_sample", None)
+            self._fitting = {}
+            self.release()
+
     @cached_property
     def _sample(self) -> dict[int, Scene]:
         """The scenes from which the viewport is measured, by step."""

@@ -13,7 +13,7 @@ from dataclasses import replace
 from itertools import accumulate, islice
 from typing import Any, NamedTuple
 
-from k8sedu.stage.animation.document import Band, CheckedFrames, Document, Frame, Jump
+from k8sedu.stage.animation.document import Band, CheckedFrames, Document, Frame, Jump, time_of
 
 
 class Piece(NamedTuple):
@@ -43,6 +43,12 @@ class Spliced(CheckedFrames):
             return tuple(self[number] for number in position)
         piece = bisect_right(self._starts, position) - 1
         return self.pieces[piece].frames[position - self._starts[piece]]
+
+    def time_of(self, step: int) -> int:
+        """Return the time of a frame, without drawing or unpacking it if that can be avoided."""
+        position = range(len(self))[step]
+        piece = bisect_right(self._starts, position) - 1
+        return time_of(self.pieces[piece].frames, position - self._starts[piece])
 
     def __iter__(self) -> Iterator[Frame]:
         """Yield the frames in order."""

@@ -2,7 +2,8 @@
 only the rest is encoded. `js/patches.js` applies it.
 
 The rest is encoded like a film of its own, with tables that continue those of the kept frames. So
-the patched film is an ordinary encoded film, which a page can store.
+the patched film is an ordinary encoded film, which a page can store. Python needs its old rows only
+for a browser that has missed them, so an extension compresses them; see `unpack_rows`.
 
 Left out: patches of the film for slides, which has only about ten steps.
 """
@@ -26,8 +27,11 @@ from k8sedu.stage.browser.encoding import (
     add_phone_to_close_ups,
     phone_of,
 )
+from k8sedu.trace.packing import PackedList
 
 TABLES = ("words", "ids", "panels")
+RECENT_ROWS = 256
+"""How many of the last frames and rows of a running lab's encoding are never compressed."""
 
 
 class Encoded(NamedTuple):
@@ -86,12 +90,32 @@ def next_film(
         patch["kept_lines"] = kept_lines
         tail["script"]["lines"] = film.script.lines[kept_lines:]
     json = _apply_patch(before.json, patch)
+    if film.script and film.script.is_extension:
+        json |= _pack_old_rows(json)
     phone = None
     if phone_film is not None and before.phone is not None:
         phone, phone_patch = next_film(before.phone, phone_film, with_phone=False)
         json["phone"] = phone.json
         patch["phone"] = phone_patch or {"kept": 0, "rest": phone.json}
     return Encoded(film, json, before.sizes[:kept_count] + encoder.sizes, phone), patch
+
+
+def unpack_rows(json: dict[str, Json]) -> dict[str, Json]:
+    """Return an encoded film with plain lists in place of compressed ones, as JSON needs them."""
+    lists = {name: list(rows) for name, rows in json.items() if isinstance(rows, PackedList)}
+    phone = {"phone": unpack_rows(json["phone"])} if json.get("phone") else {}
+    return json | lists | phone
+
+
+def _pack_old_rows(json: dict[str, Json]) -> dict[str, Json]:
+    long_names = (name for name in ("frames", *TABLES) if len(json[name]) > 2 * RECENT_ROWS)
+    return {name: PackedList.of(json[name], plain=RECENT_ROWS) for name in long_names}
+
+
+def _splice_rows(rows: Sequence[Json], kept_count: int, new_rows: list[Json]) -> Sequence[Json]:
+    if isinstance(rows, PackedList):
+        return rows.splice(kept_count, new_rows)
+    return [*rows[:kept_count], *new_rows]
 
 
 def _count_shared_lines(old: Sequence[ListedLine], new: Sequence[ListedLine]) -> int:
@@ -117,8 +141,8 @@ def _compute_tail_stops(
 def _apply_patch(json: dict[str, Json], patch: dict[str, Json]) -> dict[str, Json]:
     kept_count = patch["kept"]
     tail = patch["rest"]
-    tables = {name: json[name][: patch["tables"][name]] + tail[name] for name in TABLES}
-    frames = json["frames"][:kept_count] + tail["frames"]
+    tables = {name: _splice_rows(json[name], patch["tables"][name], tail[name]) for name in TABLES}
+    frames = _splice_rows(json["frames"], kept_count, tail["frames"])
     # The tail's timing begins one frame earlier than its frames (see `_compute_tail_stops`).
     timing = json["stops"][: kept_count - 1] + tail["stops"]
     icons = json["icons"] | tail["icons"]

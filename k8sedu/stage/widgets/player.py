@@ -38,7 +38,7 @@ from k8sedu.stage.animation.long_runs import find_key_steps, is_long
 from k8sedu.stage.animation.pacing import find_telling_sentence
 from k8sedu.stage.browser.embedding import page_of, page_part, script_element, summary_of
 from k8sedu.stage.browser.encoding import Encoder, add_phone, add_slides, encode
-from k8sedu.stage.browser.patches import Encoded, encode_all_frames, next_film
+from k8sedu.stage.browser.patches import Encoded, encode_all_frames, next_film, unpack_rows
 from k8sedu.stage.browser.source import module
 from k8sedu.stage.browser.stretches import encode_key_steps, encode_stretch
 from k8sedu.stage.export.options import Choices, Options, Steps, options_of
@@ -102,7 +102,7 @@ class Player(ConnectedWidget):
     """
 
     _esm = traitlets.Unicode().tag(sync=True)
-    document = traitlets.Dict().tag(sync=True)
+    document = traitlets.Dict().tag(sync=True, to_json=lambda film, _: unpack_rows(film))
     patch = traitlets.Dict().tag(sync=True)
     """The change from the film before to `document`, which is then not sent again."""
     step = traitlets.Int(0).tag(sync=True, echo_update=False)
@@ -165,7 +165,7 @@ class Player(ConnectedWidget):
         """Return the state for `ipywidgets.embed`, whose page cannot ask for further steps."""
         model: dict[str, Any] = super()._get_embed_state(drop_defaults=drop_defaults)
         film = {name: value for name, value in self.document.items() if name != "outline"}
-        model["state"]["document"] = film
+        model["state"]["document"] = unpack_rows(film)
         return model
 
     def _send_widget(self) -> None:

@@ -6,14 +6,18 @@ While the reader watches, the browser asks for a little more of the run at a tim
 
 from __future__ import annotations
 
+import gc
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, Self
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import LANGUAGES, Words
 from k8sedu.limits import LimitError
+from k8sedu.sim.recorder import pack_old_steps
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.browser.encoding import Encoder
+from k8sedu.stage.widgets.distant_past import pack_distant_past
 from k8sedu.stage.widgets.explore import Event, Explorer, records_call
 from k8sedu.stage.widgets.history import History
 from k8sedu.stage.widgets.script_listing import WHY
@@ -22,6 +26,8 @@ REMOVE = "remove_line"
 """The control whose value is the number of a line, from 1."""
 EXTEND = "extend"
 """The control whose value is the new end of the run, in microseconds."""
+EXTENSIONS_PER_COLLECTION = 20
+"""How often a lab collects garbage. Python does not do so by itself after `pause_gc`."""
 AT_LIMIT = Words(
     "The run has reached its limit and stops here, but you can still rewind it or copy its script.",
     "运行已达到上限，到此为止；你仍然可以回退，或复制脚本。",
@@ -47,6 +53,7 @@ class RunningLab(Explorer):
     """False for a system in which nothing happens between two lines, such as a single store."""
     _last_change: Event | None = None
     """The last event that undo can take back. A slider that only edits a preview makes none."""
+    _extension_count = 0
 
     # -- what a lab provides -----------------------------------------------------------------------
 
@@ -62,6 +69,10 @@ class RunningLab(Explorer):
     def build_film(self) -> Document:
         """Return the film of the current run with its menus, controls and script."""
         raise NotImplementedError
+
+    def list_films(self) -> Sequence[Document]:
+        """Return the films that grow with the run: the one on screen, and any behind it."""
+        return (self.film,)
 
     def name_thing(self, shape: str) -> str:
         """Return the name that a script and `explain` use for a shape."""
@@ -111,13 +122,23 @@ class RunningLab(Explorer):
 
     def extend_run(self, end_us: int) -> Document:
         """Continue the run, and return its film. At its limit, the run stops with a notice."""
+        self._free_past()
         try:
-            self.continue_run(end_us)
+            with pack_old_steps():
+                self.continue_run(end_us)
         except LimitError:
             film = change_panel(replace(self.build_film(), notice=AT_LIMIT), can_continue=False)
         else:
             film = replace(self.build_film(), notice=self.film.notice)
         return change_panel(film, is_extension=True)
+
+    def _free_past(self) -> None:
+        """Compress the distant past, and free the runs that earlier extensions have replaced."""
+        for film in self.list_films():
+            pack_distant_past(film)
+        self._extension_count += 1
+        if self._extension_count % EXTENSIONS_PER_COLLECTION == 0:
+            gc.collect()
 
     def _pause_at(self, time_us: float) -> None:
         self.film = change_panel(self.film, opens_running=False, is_extension=False)

@@ -244,7 +244,8 @@ class PageLabs:
 
     def _send_to_page(self, key: str, kind: str, content: object) -> None:
         if kind != "state" or content != self._echo:
-            self.post(json.dumps([key, kind, content]))
+            # The encoded film of a long run has compressed lists.
+            self.post(json.dumps([key, kind, content], default=list))
 
     def _run_cell(
         self, key: str, *, code: str, spoken: str, lesson: list[str], beside: list[Any] | None
