@@ -32,7 +32,7 @@ from k8sedu.trace.packed_steps import PackedStep, pack_steps
 CHECK_INTERVAL = 256
 """The number of steps between two checks of a run's size."""
 SIMULATING = Words("Simulating {}", "正在模拟 {}")
-RECENT_SEALS = 4
+RECENT_SEALS = 3
 """The steps of this many last checkpoints are never compressed; see `pack_old_steps`."""
 
 _is_packing: ContextVar[bool] = ContextVar("is_packing", default=False)
@@ -202,7 +202,7 @@ class Recorder:
         self._first_index += len(self._steps)
         self._steps = []
         if _is_packing.get():
-            for steps in self._sealed[:-RECENT_SEALS]:
+            for steps in self._sealed[1:-RECENT_SEALS]:  # every fork reads the first frame
                 steps.pack()
 
     def recent(self) -> tuple[Step, ...]:

@@ -11,6 +11,7 @@ of an iterator or a thread. Such an object raises an error; it is never skipped.
 
 from __future__ import annotations
 
+from array import array
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable, Iterable
 from enum import Enum
@@ -273,6 +274,17 @@ def _write_array(array: Any, contents: Any) -> None:
         array[...] = contents
 
 
+def _read_random(random: Random) -> tuple[Any, ...]:
+    """Return the state with its 625 numbers in an array, which takes a tenth of their memory."""
+    version, numbers, next_gauss = random.getstate()
+    return version, array("I", numbers), next_gauss
+
+
+def _write_random(random: Random, contents: tuple[Any, ...]) -> None:
+    version, numbers, next_gauss = contents
+    random.setstate((version, tuple(numbers), next_gauss))
+
+
 def _read_generator(generator: Any) -> list[Any]:
     """Return where a generator is paused, and its variables."""
     frame = generator.gi_frame
@@ -312,7 +324,7 @@ _BUILT_IN: dict[type, tuple[Access, ...]] = {
     set: (Access(tuple, _make_writer(set.clear, set.update)),),
     deque: (Access(tuple, _make_writer(deque.clear, deque.extend)),),
     bytearray: (Access(bytes, _make_writer(bytearray.clear, bytearray.extend), has_parts=False),),
-    Random: (Access(Random.getstate, Random.setstate, has_parts=False),),
+    Random: (Access(_read_random, _write_random, has_parts=False),),
     CellType: (Access(_read_cell, _write_cell),),
     FunctionType: (Access(attrgetter("__closure__", "__defaults__", "__kwdefaults__")),),
     MethodType: (Access(attrgetter("__self__", "__func__")),),

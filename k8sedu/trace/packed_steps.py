@@ -72,4 +72,9 @@ def pack_steps(steps: Sequence[Step]) -> Iterator[Step]:
         return
     packed: Any = _PackedFrames(steps[0].index, PackedList.of(step.frame for step in steps))
     for step in steps:
-        yield PackedStep(step.index, step.time_us, step.kind, step.actor, step.detail, packed)
+        yield PackedStep(*step[:_FRAME_FIELD], packed) if step.frame else step
+
+
+def has_frame(step: Step) -> bool:
+    """Return whether a step has a frame, without unpacking it."""
+    return isinstance(step, PackedStep) or bool(step.frame)

@@ -28,6 +28,12 @@ class Reader:
         has_terminal = any(control.id == "command" for control in self.lab.film.controls)
         return self.send(control="command" if has_terminal else "script", value=line)
 
+    def extend(self, count=1):
+        """Go to the last step and ask for more of the run, without the time to watch it."""
+        for _ in range(count):
+            self.lab.step = len(self.lab.film.frames) - 1
+            assert not self.send(control="extend", is_playing=True)
+
     def watch(self, seconds):
         """Let the lab play at the default speed."""
         lab = self.lab

@@ -12,8 +12,8 @@ from collections.abc import Sequence
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand
 from k8sedu.stage.animation.splice import pieces_of
 
-RECENT_PIECES = 6
-"""The number of pieces at the end of a film that stay as they are. The reader usually acts there."""
+RECENT_PIECES = 4
+"""How many pieces at the end of a film stay as they are, because the reader acts there."""
 PIECES_PER_CALL = 2
 """How many more pieces one call compresses, so that no extension keeps the reader waiting."""
 

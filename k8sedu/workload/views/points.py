@@ -12,6 +12,7 @@ from k8sedu.language import Words, inflect, join_with_commas, plural, say
 from k8sedu.stage.animation.lecture import shorten_to_bold_part
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.trace import Frozen, Step, Trace
+from k8sedu.trace.packed_steps import has_frame
 from k8sedu.workload.views.line_steps import COMMAND, FAULTS, NO_EFFECT, add_lines
 from k8sedu.workload.views.reasons import reason_words
 
@@ -71,7 +72,7 @@ def choose_run_steps(steps: Sequence[Step], caption: Callable[[Step], Words]) ->
 
 def steps_with_lines(trace: Trace) -> list[Step]:
     """Return the steps with frames, and one more for each line that has left no step."""
-    return [step for step in add_lines(trace) if step.frame]
+    return [step for step in add_lines(trace) if has_frame(step)]
 
 
 def describe_ending(

@@ -197,5 +197,20 @@ def _finds_client_down(trace: Trace, message: MessageFrame) -> bool:
         return False
     # Faults act after the arrivals of the same microsecond.
     step = trace.at_ms(max(message["due_us"] - 1, 0) / 1000)
+    if not _may_be_down(trace, message["receiver"], step):
+        return False
     client = frame_of(step)["clients"].get(message["receiver"])
     return client is not None and client["status"] == "stopped"
+
+
+def _may_be_down(trace: Trace, client: str, now: Step) -> bool:
+    """Return whether a client has crashed, and not restarted before this step. This is faster than
+    reading an old frame, which a lab has compressed.
+    """
+    crashes = [
+        step for step in trace.where("client_crash", actor=client) if step.index <= now.index
+    ]
+    restarts = trace.where("client_restart", actor=client)
+    return bool(crashes) and not any(
+        crashes[-1].index < step.index < now.index for step in restarts
+    )
