@@ -71,6 +71,7 @@ class Laboratory(ScriptLab):
     menus = controls.MENUS
     future_us = 1_000 * FUTURE_MS
     extension_us = 3_000_000
+    steps_per_second = 16
     changed_parts = CHANGED_PARTS
 
     def __init__(

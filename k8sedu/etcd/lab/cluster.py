@@ -47,6 +47,7 @@ class ClusterLab(ScriptLab):
     menus = MENUS
     future_us = FUTURE_US
     extension_us = 4_000_000
+    steps_per_second = 20
     older_actions: Mapping[str, str] = {"isolate": "partition", **dict.fromkeys(VERBS, "request")}
     default_title: Words
     draws_members = False

@@ -70,6 +70,7 @@ class TermLaboratory(ClusterLab):
     'n1 catches up, from revision 4 to 7'
     """
 
+    steps_per_second = 33
     view = "terms"
     default_title = TITLE
     draws_members = True

@@ -13,7 +13,7 @@ from typing import Any, Self
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import LANGUAGES, Words
-from k8sedu.limits import LimitError
+from k8sedu.limits import LAB_STEPS, LimitError
 from k8sedu.sim.recorder import pack_old_steps
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.browser.encoding import Encoder
@@ -26,7 +26,7 @@ REMOVE = "remove_line"
 """The control whose value is the number of a line, from 1."""
 EXTEND = "extend"
 """The control whose value is the new end of the run, in microseconds."""
-EXTENSIONS_PER_COLLECTION = 20
+EXTENSIONS_PER_COLLECTION = 10
 """How often a lab collects garbage. Python does not do so by itself after `pause_gc`."""
 AT_LIMIT = Words(
     "The run has reached its limit and stops here, but you can still rewind it or copy its script.",
@@ -46,6 +46,10 @@ class RunningLab(Explorer):
     """How long the run lasts after an action, at least."""
     extension_us: int
     """How much of the run the browser gets at a time. It should play for a few seconds."""
+    steps_per_second: float = 0
+    """How many steps toward `LAB_STEPS` a simulated second counts as while the reader watches. It
+    is for a lab whose run takes much more memory than its few frames suggest.
+    """
     min_slowdown: float = 1
     is_steady = False
     """For these two, see `ScriptPanel`."""
@@ -124,6 +128,9 @@ class RunningLab(Explorer):
         """Continue the run, and return its film. At its limit, the run stops with a notice."""
         self._free_past()
         try:
+            # Stored actions are exempt, because an earlier release may have run further.
+            if self.is_watched:
+                LAB_STEPS.check("the number of steps", self.steps_per_second * self.end_us / 1e6)
             with pack_old_steps():
                 self.continue_run(end_us)
         except LimitError:
@@ -206,9 +213,16 @@ class RunningLab(Explorer):
         if event.control != EXTEND:
             super()._finish_event(event)
             return
+        if self.is_watched and self._is_at_limit:
+            return  # repeating a refused extension would give another run
         if len(self.events) > self._beginning.events and self.events[-1].control == EXTEND:
             self._forget_events(1)
         self.events.append(event)
+
+    @property
+    def _is_at_limit(self) -> bool:
+        panel = self.film.script
+        return self.film.notice is AT_LIMIT and panel is not None and not panel.can_continue
 
     def _forget_events(self, count: int) -> None:
         for _ in range(count):

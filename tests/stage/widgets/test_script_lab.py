@@ -145,6 +145,19 @@ def test_at_the_limit_the_lab_stops_and_keeps_its_script(reader, monkeypatch, li
     assert (reader.lab.film.script.can_continue, reader.lines) == (False, ["at 450ms crash n1"])
 
 
+def test_a_lab_at_its_limit_opens_again_with_the_same_run(reader):
+    """Stored actions are exempt from the limit on watching, and omit the refused extension."""
+    lab = reader.lab
+    reader.extend(2)
+    lab.steps_per_second = limits.LAB_STEPS.most
+    reader.extend()
+    assert not lab.film.script.can_continue
+    reopened = open_lab()
+    reopened.steps_per_second = 10 * limits.LAB_STEPS.most
+    reopened.resume([list(event) for event in lab.events])
+    assert reopened.trace.digest() == lab.trace.digest()
+
+
 def test_a_notebook_does_not_grow_with_the_readers_run(reader):
     """Its output has only the opening film."""
     size = len(reader.lab.page_part(picture="<svg/>"))

@@ -68,6 +68,7 @@ class RunLab(SuccessorLab):
     menus = Frozen({" ".join(states): build_menu(FAULTS, *states) for states in MENU_STATES})
     future_us = 6_000_000
     extension_us = 4_000_000
+    steps_per_second = 16
     changed_parts = Frozen(
         {kind.name: f"{DECISION_PARTS}, scores, queue, status" for kind in FAULTS}
     )
