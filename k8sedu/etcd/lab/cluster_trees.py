@@ -64,6 +64,7 @@ class TreeLaboratory(ClusterLab, SuccessorLab):
 
     view = "trees"
     stored_name = "Laboratory"
+    steps_per_second = 12
     default_title = TITLE
     older_attributes = ("lines", "run", "sizes", "picks", "revision")
     older_events = (
