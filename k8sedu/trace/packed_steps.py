@@ -25,7 +25,7 @@ class PackedStep(Step):
     __slots__ = ()
 
     @property
-    def frame(self) -> Frozen | None:  # type: ignore[override] # the field has the packed frames
+    def frame(self) -> Frozen | None:
         """The state of the model after this step."""
         packed: Any = tuple.__getitem__(self, _FRAME_FIELD)
         frame: Frozen | None = packed.frames[self.index - packed.first_index]
@@ -35,7 +35,7 @@ class PackedStep(Step):
         return Step(self.index, self.time_us, self.kind, self.actor, self.detail, self.frame)
 
     @classmethod
-    def _make(cls, iterable: Iterable[Any]) -> Step:  # type: ignore[misc, override] # `_replace` calls it
+    def _make(cls, iterable: Iterable[Any]) -> Step:  # type: ignore[override] # `_replace` calls it
         return Step(*iterable)
 
     def __iter__(self) -> Iterator[Any]:
@@ -72,7 +72,10 @@ def pack_steps(steps: Sequence[Step]) -> Iterator[Step]:
         return
     packed: Any = _PackedFrames(steps[0].index, PackedList.of(step.frame for step in steps))
     for step in steps:
-        yield PackedStep(*step[:_FRAME_FIELD], packed) if step.frame else step
+        if step.frame:
+            yield PackedStep(step.index, step.time_us, step.kind, step.actor, step.detail, packed)
+        else:
+            yield step
 
 
 def has_frame(step: Step) -> bool:
