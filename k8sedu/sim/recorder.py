@@ -17,7 +17,6 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from contextvars import ContextVar
 from itertools import chain
 from typing import Any, Protocol
 
@@ -27,15 +26,13 @@ from k8sedu.host.progress import Task, task
 from k8sedu.language import Words
 from k8sedu.limits import BARE_STEPS, STEPS, Limit
 from k8sedu.trace import Frozen, Step, Trace
-from k8sedu.trace.packed_steps import PackedStep, pack_steps
+from k8sedu.trace.packed_steps import PackedStep, is_packing_steps, pack_steps
 
 CHECK_INTERVAL = 256
 """The number of steps between two checks of a run's size."""
 SIMULATING = Words("Simulating {}", "正在模拟 {}")
 RECENT_SEALS = 3
 """The steps of this many last checkpoints are never compressed; see `pack_old_steps`."""
-
-_is_packing: ContextVar[bool] = ContextVar("is_packing", default=False)
 
 
 class RecorderError(K8sEduError, ValueError):
@@ -62,18 +59,6 @@ class Sealed(list[Step]):
         """Compress the frames in place, so that no checkpoint keeps the plain ones."""
         if self and not isinstance(self[0], PackedStep):
             self[:] = pack_steps(self)
-
-
-@contextmanager
-def pack_old_steps() -> Iterator[None]:
-    """Let each checkpoint in this block compress the frames of much earlier steps. A lab does this
-    while it extends its run, because it seldom reads those frames again.
-    """
-    token = _is_packing.set(True)
-    try:
-        yield
-    finally:
-        _is_packing.reset(token)
 
 
 class Recorder:
@@ -201,7 +186,7 @@ class Recorder:
         self._sealed += (Sealed(self._steps),)
         self._first_index += len(self._steps)
         self._steps = []
-        if _is_packing.get():
+        if is_packing_steps():
             for steps in self._sealed[1:-RECENT_SEALS]:  # every fork reads the first frame
                 steps.pack()
 

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from typing import Any, NamedTuple
 
 from k8sedu.trace.frozen import Frozen
@@ -10,6 +12,7 @@ from k8sedu.trace.packing import PackedList
 from k8sedu.trace.step import Step
 
 _FRAME_FIELD = Step._fields.index("frame")
+_is_packing: ContextVar[bool] = ContextVar("is_packing", default=False)
 
 
 class _PackedFrames(NamedTuple):
@@ -35,7 +38,7 @@ class PackedStep(Step):
         return Step(self.index, self.time_us, self.kind, self.actor, self.detail, self.frame)
 
     @classmethod
-    def _make(cls, iterable: Iterable[Any]) -> Step:  # type: ignore[override] # `_replace` calls it
+    def _make(cls, iterable: Iterable[Any]) -> Step:  # type: ignore[override]  # for _replace, which calls it
         return Step(*iterable)
 
     def __iter__(self) -> Iterator[Any]:
@@ -81,3 +84,20 @@ def pack_steps(steps: Sequence[Step]) -> Iterator[Step]:
 def has_frame(step: Step) -> bool:
     """Return whether a step has a frame, without unpacking it."""
     return isinstance(step, PackedStep) or bool(step.frame)
+
+
+@contextmanager
+def pack_old_steps() -> Iterator[None]:
+    """Let each checkpoint in this block compress the frames of much earlier steps. A lab does this
+    while it extends its run, because it seldom reads those frames again.
+    """
+    token = _is_packing.set(True)
+    try:
+        yield
+    finally:
+        _is_packing.reset(token)
+
+
+def is_packing_steps() -> bool:
+    """Return whether the caller runs inside `pack_old_steps`."""
+    return _is_packing.get()

@@ -14,13 +14,13 @@ from typing import Any, Self
 from k8sedu.errors import K8sEduError
 from k8sedu.language import LANGUAGES, Words
 from k8sedu.limits import LAB_STEPS, LimitError
-from k8sedu.sim.recorder import pack_old_steps
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.browser.encoding import Encoder
 from k8sedu.stage.widgets.distant_past import pack_distant_past
 from k8sedu.stage.widgets.explore import Event, Explorer, records_call
 from k8sedu.stage.widgets.history import History
 from k8sedu.stage.widgets.script_listing import WHY
+from k8sedu.trace.packed_steps import pack_old_steps
 
 REMOVE = "remove_line"
 """The control whose value is the number of a line, from 1."""
