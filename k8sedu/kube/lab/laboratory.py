@@ -104,6 +104,7 @@ class Laboratory(RunningLab):
     picture_arguments = ("view", "only")
     future_us = RUN_AFTER_ACTION_US
     extension_us = 20 * SECOND_US
+    steps_per_second = 1
     min_slowdown = 0.25  # a cluster waits for minutes, so its idle time passes faster
 
     def __init__(
