@@ -159,6 +159,17 @@ def _no_open_figures() -> Iterator[None]:
         sys.modules["matplotlib.pyplot"].close("all")
 
 
+@pytest.fixture
+def small_heap() -> Iterator[None]:
+    """Hide all earlier objects from the garbage collector, which would take seconds for them."""
+    gc.freeze()
+    with pytest.MonkeyPatch.context() as patch:
+        for name in ("freeze", "unfreeze"):  # `pause_gc` would bring them back
+            patch.setattr(gc, name, lambda: None)
+        yield
+    gc.unfreeze()
+
+
 @pytest.fixture(scope="module", autouse=True)
 def _no_leftovers() -> Iterator[None]:
     """Clean up after a test file. Which file comes next depends on slow.txt and on the workers."""

@@ -14,6 +14,8 @@ from k8sedu.stage.widgets import distant_past
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.packing import PackedList
 
+pytestmark = pytest.mark.usefixtures("small_heap")
+
 LABS = {
     "raft": partial(raft.lab, size=3, hide="logs"),
     "terms": etcd.term_lab,

@@ -1,7 +1,6 @@
 """Running a cell again releases its old lab, unless the lab is still shown or held."""
 
 import builtins
-import gc
 import weakref
 
 import comm
@@ -54,7 +53,7 @@ class Notebook:
 
 
 @pytest.fixture
-def notebook(tmp_path, monkeypatch):
+def notebook(tmp_path, monkeypatch, small_heap):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(lessons._Current, "steps", [])
     for name in ("lesson", "score"):  # a lesson sets them; this restores them
@@ -62,9 +61,7 @@ def notebook(tmp_path, monkeypatch):
     monkeypatch.delattr(builtins, "_", raising=False)  # after a doctest, IPython would not set `_`
     Widget.close_all()
     CELL_WIDGETS.__init__()
-    gc.freeze()  # the objects of earlier tests would slow down each collection
     yield Notebook(InteractiveShell.instance(config=Config({"HistoryManager": {"enabled": False}})))
-    gc.unfreeze()
     InteractiveShell.clear_instance()
 
 
