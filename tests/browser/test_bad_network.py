@@ -190,6 +190,9 @@ def test_a_lab_continues_after_a_drop(run, wifi, directions):
     wifi.lose(*directions)
     type_line(page, "crash n2")
     expect_notice(page, "check your network")
+    kernel = "jupyterapp.shell.currentWidget.sessionContext.session.kernel"
+    page.evaluate(f"void {kernel}.reconnect().catch(() => {{}})")
+    expect_notice(page, "your action is kept")
     wifi.reset()
     expect_no_notice(page)
     end_us = page.evaluate(f"({PLAYER}).clock.speed = 20, {PLAYER}.film.end")

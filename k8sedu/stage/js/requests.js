@@ -4,7 +4,7 @@
 /**
  * @typedef {Record<string, any>} Message
  * @typedef {"action" | "query" | "background"} Kind the reader waits for the first two, and only an action is worth repeating
- * @typedef {"" | "silent" | "offline" | "busy" | "page_busy" | "gone" | "gone_lost" | "lost"} Trouble a sentence of trouble.js
+ * @typedef {"" | "silent" | "offline" | "offline_action" | "busy" | "page_busy" | "gone" | "gone_lost" | "lost"} Trouble a sentence of trouble.js
  * @typedef {{message: Message, kind: Kind, resolve(reply: Message): void, sentAt?: number, reply?: Message}} Pending
  * @typedef {{post(message: Message): void, diagnose(): Trouble}} Line the way to Python, and what is wrong with it if a reply is late
  */
@@ -105,6 +105,8 @@ export class Requests {
     if (diagnosis === "gone") this.giveUp();
     const waitedMs = performance.now() - (this.queue[0]?.sentAt ?? Infinity);
     this.trouble = waitedMs > LATE_MS ? diagnosis : "";
+    // A reader who sees no effect would repeat the action.
+    if (this.trouble === "offline" && this.queue.some(({ kind }) => kind === "action")) this.trouble = "offline_action";
     if (this.isSettled || diagnosis === "gone") {
       clearInterval(this.timer);
       this.timer = undefined;

@@ -13,6 +13,10 @@ const TROUBLE_WORDS = {
     "The connection to Python is down; check your network, or choose Kernel > Reconnect to Kernel.",
     "与 Python 的连接已断开；请检查网络，或选择“内核 > 重新连接至内核”（Reconnect to Kernel）。",
   ],
+  offline_action: [
+    "The connection to Python is down, but your action is kept; check your network, or choose Kernel > Reconnect to Kernel.",
+    "与 Python 的连接已断开，但你的操作已保留；请检查网络，或选择“内核 > 重新连接至内核”（Reconnect to Kernel）。",
+  ],
   busy: [
     "Python is busy with a cell; wait for it to finish, or interrupt the kernel.",
     "Python 正在运行单元格；请等它运行完毕，或中断内核。",
