@@ -103,8 +103,10 @@ def next_film(
 def unpack_rows(json: dict[str, Json]) -> dict[str, Json]:
     """Return an encoded film with plain lists in place of compressed ones, as JSON needs them."""
     lists = {name: list(rows) for name, rows in json.items() if isinstance(rows, PackedList)}
-    phone = {"phone": unpack_rows(json["phone"])} if json.get("phone") else {}
-    return json | lists | phone
+    phone = json.get("phone")
+    if phone and (plain_phone := unpack_rows(phone)) is not phone:
+        return json | lists | {"phone": plain_phone}
+    return json | lists if lists else json
 
 
 def _pack_old_rows(json: dict[str, Json]) -> dict[str, Json]:

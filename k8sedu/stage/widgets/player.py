@@ -38,7 +38,7 @@ from k8sedu.stage.animation.long_runs import find_key_steps, is_long
 from k8sedu.stage.animation.pacing import find_telling_sentence
 from k8sedu.stage.browser.embedding import page_of, page_part, script_element, summary_of
 from k8sedu.stage.browser.encoding import Encoder, add_phone, add_slides, encode
-from k8sedu.stage.browser.patches import Encoded, encode_all_frames, next_film, unpack_rows
+from k8sedu.stage.browser.patches import Encoded, encode_all_frames, next_film
 from k8sedu.stage.browser.source import module
 from k8sedu.stage.browser.stretches import encode_key_steps, encode_stretch
 from k8sedu.stage.export.options import Choices, Options, Steps, options_of
@@ -47,6 +47,7 @@ from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.stage.signatures import add_period_options
 from k8sedu.stage.widgets.connection import ConnectedWidget
+from k8sedu.stage.widgets.film_trait import FilmTrait
 from k8sedu.stage.widgets.front_end import extension_check
 from k8sedu.stage.widgets.redraws import close_at_next_redraw
 from k8sedu.stage.widgets.reruns import CELL_WIDGETS
@@ -102,7 +103,7 @@ class Player(ConnectedWidget):
     """
 
     _esm = traitlets.Unicode().tag(sync=True)
-    document = traitlets.Dict().tag(sync=True, to_json=lambda film, _: unpack_rows(film))
+    document = FilmTrait().tag(sync=True)
     patch = traitlets.Dict().tag(sync=True)
     """The change from the film before to `document`, which is then not sent again."""
     step = traitlets.Int(0).tag(sync=True, echo_update=False)
@@ -165,7 +166,7 @@ class Player(ConnectedWidget):
         """Return the state for `ipywidgets.embed`, whose page cannot ask for further steps."""
         model: dict[str, Any] = super()._get_embed_state(drop_defaults=drop_defaults)
         film = {name: value for name, value in self.document.items() if name != "outline"}
-        model["state"]["document"] = unpack_rows(film)
+        model["state"]["document"] = film
         return model
 
     def _send_widget(self) -> None:
@@ -237,18 +238,20 @@ class Player(ConnectedWidget):
             self.document = self._sent.json | edition
             return
         # A change in place is not sent, but a browser that connects later still gets the new film.
-        self.document.clear()
-        self.document.update(self._sent.json | edition)
+        stored = Player.document.read_stored(self)
+        stored.clear()
+        stored.update(self._sent.json | edition)
         self.patch = patch | {"base": self._edition - 1, "rest": patch["rest"] | edition}
 
     def encoded(self, *, with_phone: bool = True) -> dict[str, Any]:
         """Return the film for a page that cannot ask for more, by default in all its forms."""
+        stored = Player.document.read_stored(self)
         # The limit can have changed since the key steps were sent.
-        if self._is_long or "outline" in self.document:
+        if self._is_long or "outline" in stored:
             return encode(self.film) if with_phone else Encoder().film(self.film)
         film = self._sent.film if self._sent else self.film
         # A patched film has rows that are no longer used, and a page must not depend on its past.
-        if self._has_patches or self.document["language"] != (film.language or language()):
+        if self._has_patches or stored["language"] != (film.language or language()):
             return encode(film) if with_phone else Encoder().film(film)
         json = {name: value for name, value in self.document.items() if name != "edition"}
         return add_phone(json, film) if with_phone else json

@@ -244,8 +244,7 @@ class PageLabs:
 
     def _send_to_page(self, key: str, kind: str, content: object) -> None:
         if kind != "state" or content != self._echo:
-            # The encoded film of a long run has compressed lists.
-            self.post(json.dumps([key, kind, content], default=list))
+            self.post(json.dumps([key, kind, content]))
 
     def _run_cell(
         self, key: str, *, code: str, spoken: str, lesson: list[str], beside: list[Any] | None

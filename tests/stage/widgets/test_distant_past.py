@@ -85,11 +85,12 @@ def test_compression_changes_no_picture_and_no_step(name, monkeypatch):
 
 
 def test_the_old_rows_of_the_encoded_film_are_compressed():
-    """A browser that connects later still gets all of them."""
+    """A program, or a browser that connects later, still gets all of them as JSON."""
     reader = Reader(LABS["raft"]())
     while len(reader.lab.film.frames) < 3 * patches.RECENT_ROWS:
         reader.extend()
-    frames = reader.lab.document["frames"]
+    frames = type(reader.lab).document.read_stored(reader.lab)["frames"]
     assert isinstance(frames, PackedList)
     assert len(frames.tail) < 2 * patches.RECENT_ROWS
+    assert json.loads(json.dumps(reader.lab.document))["frames"][-1] == frames[-1]
     assert len(reader.lab.get_state()["document"]["frames"]) == len(reader.lab.film.frames)
