@@ -49,7 +49,7 @@ def is_unanswered(assignment: Assignment, submitted: Notebook) -> bool:
 
 
 def _remove_magics(cell: Cell) -> str:
-    """Return a cell's text without lines such as `!pip install k8sedu`, which read like prose."""
+    """Return a cell's text without lines such as `!pip install numpy`, which read like prose."""
     return MAGIC_LINE.sub("", cell.source) if cell.kind == "code" else cell.source
 
 
