@@ -1,4 +1,4 @@
-"""A step with a compressed frame cannot be told from a plain one."""
+"""A step with a compressed frame behaves like a plain one."""
 
 import pickle
 from dataclasses import replace
