@@ -172,7 +172,9 @@ class Player(ConnectedWidget):
     def _send_widget(self) -> None:
         if self._is_unsent:
             self._is_unsent = False
-            self.open()
+            # `Widget.close_all` finds only the layout of an unsent player, but means both.
+            if getattr(self.layout, "comm", True) is not None:
+                self.open()
 
     def __dir__(self) -> list[str]:
         """List for the Tab key what users call, without the machinery of widgets."""

@@ -10,6 +10,7 @@ from ipywidgets import Widget
 from traitlets.config import Config
 
 from k8sedu.course import lessons
+from k8sedu.stage.widgets import unsent
 from k8sedu.stage.widgets.reruns import BATCH, CELL_WIDGETS
 
 SETUP = """
@@ -59,6 +60,7 @@ def notebook(tmp_path, monkeypatch, small_heap):
     for name in ("lesson", "score"):  # a lesson sets them; this restores them
         monkeypatch.setattr(lessons._Current, name, getattr(lessons._Current, name))
     monkeypatch.delattr(builtins, "_", raising=False)  # after a doctest, IPython would not set `_`
+    monkeypatch.setattr(unsent, "_senders", weakref.WeakKeyDictionary())  # of earlier tests
     Widget.close_all()
     CELL_WIDGETS.__init__()
     yield Notebook(InteractiveShell.instance(config=Config({"HistoryManager": {"enabled": False}})))

@@ -53,3 +53,9 @@ def test_reloading_a_notebook_draws_nothing(
     Widget._handle_control_comm_msg({"content": {"data": {"method": "request_states"}}})
     assert player.comm is None
     assert player.get_view_spec()["model_id"] == player.comm.comm_id
+
+
+def test_closing_all_widgets_closes_an_unsent_player(player: Player) -> None:
+    """A later export works, and leaves the player out."""
+    Widget.close_all()
+    assert player.key not in Widget.get_manager_state()["state"]
