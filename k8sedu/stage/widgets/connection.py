@@ -61,6 +61,7 @@ class ConnectedWidget(anywidget.AnyWidget):
     """A widget that handles each request once, and one call or message at a time."""
 
     _turn = TURN
+    k8sedu_stamp = None  # `ipywidgets.embed` reads each key of the state as an attribute; see STAMP
 
     def __init_subclass__(cls, **options: Any) -> None:
         """Make the methods of every kind of widget wait for their turn."""
