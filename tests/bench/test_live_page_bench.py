@@ -246,8 +246,10 @@ def test_a_shop_answers_soon_and_keeps_up(
         page.close()
         return float(click_s) / bare_s(browser, address), busy_ms / added_ms
 
+    # Before it can answer, a shop also simulates its customers and draws a frame for each tick.
+    click_target = Target(goal=CLICK_BOUNDS["kube.lab"], bound=2.2)
     targets = {
-        "a first click in a shop / start of a bare Pyodide": CLICK_BOUNDS["kube.lab"],
+        "a first click in a shop / start of a bare Pyodide": click_target,
         "playing a shop on a live page / the time that it plays": Target(goal=1 / 3, bound=1 / 3),
     }
     expect(measure, targets)
