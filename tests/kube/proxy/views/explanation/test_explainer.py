@@ -4,7 +4,7 @@ import re
 from dataclasses import replace
 
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 from support.pod_scripts import SERVICE_SCRIPTS, simulate_service
 from support.script_laws import check_explanation
@@ -53,6 +53,11 @@ def test_hashing_keeps_one_pod(scheduler, key):
 
 @examples(5)
 @given(SERVICE_SCRIPTS, SETTINGS, st.floats(0, 1))
+@example(
+    ["at 200 start web-2", "at 400 kill web-1"],
+    {"mode": "ipvs", "protocol": "UDP", "internal_policy": "Local", **LOCAL},
+    0.5,
+)
 def test_generated_runs(script, settings, share):
     """Counts agree with the table, claims agree with the frames, and the future changes nothing."""
     run = simulate_service(script, **settings)
@@ -80,11 +85,24 @@ def check_claim(run, entry):
         assert run[entry.step].detail.reason_code == "delivered"
     if "(SNAT)" in text:
         assert run[entry.step].detail.reason_code == "masqueraded"
-    if match := re.search(r"still sent to (web-\d+)", text):
-        deaths = (*run.where("kill", actor=match[1]), *run.where("gone", actor=match[1]))
-        assert min(deaths).time_us <= entry.time_us + 1_000
+    if match := re.search(r"still sent to (.+), which", text):
+        # The sentence has the step of the first loss, and names the Pods of the later ones, too.
+        losses = [list_losses_after_death(run, pod) for pod in re.findall(r"web-\d+", match[1])]
+        assert all(indexes and max(indexes) >= entry.step for indexes in losses)
+        assert any(entry.step in indexes for indexes in losses) or "more" in match[1]
     if match := re.search(r"(web-\d+) is now a ready endpoint", text):
         assert any(is_ready for _, is_ready, *_ in run[entry.step].frame.slice), match[1]
+
+
+def list_losses_after_death(run, pod):
+    return [
+        request.index
+        for death in (*run.where("kill", actor=pod), *run.where("gone", actor=pod))
+        for request in run.where("request")
+        if request.detail.outcome == "lost"
+        and request.detail.endpoint.startswith(f"{death.detail.ip}:")
+        and death.time_us <= request.time_us + 1_000
+    ]
 
 
 def test_the_fallback_has_the_time_of_its_sync():
