@@ -53,6 +53,7 @@ OVERHANG_PT = 20
 _PAD_PT = 3
 """The distance between the plot and the lowest row of labels."""
 _LABEL_GAP_PT = 6
+_MARGIN_PT = 10
 _MAX_NUMBER_LIST_PT = 90
 
 CRASHES: Kind = "fault", Words("{} crashes", "{} 崩溃")
@@ -236,7 +237,7 @@ class _LabelLayout(Artist):
         font, _ = add_fallback_fonts(self._key.get_fontproperties(), letters)
         self._key.set_fontproperties(font)
         self.rows = min(len(labels), MAX_LABEL_ROWS)
-        width = 0.85 * self._width_pt()  # the layout may still narrow the plot
+        width = self._estimate_final_width_pt()
         if not self._try_full_or_short_texts(width):
             key_lines = _wrap_key(self._choose_key_texts(width, MAX_KEY_ROWS), width)
             self.rows = max(self.rows, 1 + len(key_lines))
@@ -253,6 +254,16 @@ class _LabelLayout(Artist):
     def _width_pt(self) -> float:
         """Return the width of the Axes, as if the letters had the size `SIZE_PT`."""
         return charts.width_pt(self._ax) / self._font_scale
+
+    def _estimate_final_width_pt(self) -> float:
+        """Return how narrow the layout may make the plot, to make room for the lanes' names."""
+        width = self._width_pt()
+        right_edge = width * self._ax.bbox.x1 / self._ax.bbox.width
+        name_widths = (
+            text_width(name.get_text(), float(name.get_fontsize()) / self._font_scale)
+            for name in self._ax.get_yticklabels()
+        )
+        return float(min(0.85 * width, right_edge - max(name_widths, default=0) - _MARGIN_PT))
 
     def _locate_label(self, label: Annotation) -> float:
         """Return a label's place between the left edge (0) and the right edge (1)."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from support.run_laws import check_chart
 
 from k8sedu.stage.plots import charts
@@ -31,3 +32,16 @@ def test_a_long_key_groups_incidents_and_drops_none() -> None:
     check_chart(ax, [("command", 800)], unit_us=1)
     assert ax.texts[-1].get_text() == "1: drain ip-10-0-1-0 (+39 similar)    2: cordon m1"
     assert all(line in read_description(ax) for line in lines)
+
+
+@pytest.mark.parametrize("letters", [5, 30, 45])
+def test_the_key_stays_below_the_title_if_long_names_narrow_the_plot(letters) -> None:
+    """The rows are reserved before the layout has made room for the names."""
+    ax = charts.axes(title="Connections: 17 in all, 0 failed, 2 broken")
+    charts.time_axis(ax, start_us=0, end_us=1_000)
+    ax.set_yticks([0, 1], ["n" * letters, "m"])
+    texts = ["delete web-1", "rate 0", "“affinity None” has no effect"]
+    texts += ["“ready checkout-service-7d9c8f6d54-mgmwk” has no effect", "start web-1", "grace 0s"]
+    times_us = [0, 0, 0, 200, 600, 600]
+    mark(ax, map(Incident, times_us, ["fault"] * 6, texts), language="en")
+    check_chart(ax, [("fault", 600)], unit_us=1)
