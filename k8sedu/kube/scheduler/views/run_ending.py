@@ -45,7 +45,8 @@ def explain_end(trace: Trace, shown: Sequence[Moment], noun: Words, boards: RunB
         return end._replace(caption=outage)
     if end.board.queue:
         if remark := next(_explain_waiting(trace, end.board, boards), None):
-            return end._replace(caption=remark)
+            brief = _choose_brief(title, (remark, _take_first_sentence(remark)))
+            return end._replace(caption=remark, brief=brief)
         _, brief = describe_ending(list(trace), noun, word_reason)
         return end._replace(brief=brief)
     if wordings := next(_explain_losses(trace, boards), None):
@@ -68,6 +69,12 @@ def _choose_brief(title: Words, wordings: Sequence[Words]) -> Words:
     """Return the wording that a slide has room for after the title."""
     by_caption = {join_ending(title, wording): wording for wording in wordings}
     return by_caption[choose_slide_caption(*by_caption, lines=2)]
+
+
+def _take_first_sentence(text: Words) -> Words:
+    english, period, _ = text.en.partition(". ")
+    chinese, full_stop, _ = text.zh.partition("。")
+    return Words(english + period.rstrip(), chinese + full_stop)
 
 
 def _describe_last_change(trace: Trace, last: Moment) -> Words:
