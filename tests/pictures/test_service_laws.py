@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from dataclasses import replace
 
 import pytest
@@ -123,10 +123,15 @@ def test_generated_scripts(family: int, data: st.DataObject) -> None:
     check_words(run, document)
     last = run[-1].frame
     client = said(document.frames[-1])["client/name"]
-    for _, ip, _ in run_laws.find_shapes(
+    subnet = f"10.244.{client.removeprefix('client-')}."
+    is_local = defaultdict(set)
+    for frame, ip, _ in run_laws.find_shapes(
         document, r"line/outside#(.+):80", r"rule/(.+):80/outside"
     ):
-        assert ip.startswith(f"10.244.{client.removeprefix('client-')}.")
+        is_local[frame.time_us, frame.kind].add(ip.startswith(subnet))
+    # Only IPVS falls back to the other nodes' Pods, and only while its node has none.
+    allowed = [{True}, {False}] if any("ipvs" in line for line in script) else [{True}]
+    assert all(answers in allowed for answers in is_local.values())
     ready = {pod.ip for pod in last.pods.values() if pod.is_ready and pod.state == "running"}
     for frames in (document.frames, document.phone, document.lecture.frames):
         for key, shape in shown(frames[-1]).items():
