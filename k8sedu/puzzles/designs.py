@@ -14,14 +14,17 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pkgutil import resolve_name
 from typing import cast
 
+from k8sedu.errors import K8sEduError
 from k8sedu.loading.suggestions import did_you_mean
 from k8sedu.puzzles.measures import PuzzleError
 from k8sedu.sim.faults import Fault, FaultMaker, read_faults
 from k8sedu.sim.grammar import split_time, write_line
+from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.vocabulary import vocabulary_of
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.frozen import short
@@ -98,8 +101,10 @@ def subtract_lines(lines: Iterable[str], given: Iterable[str]) -> list[str]:
 
 
 def is_among(fault: Fault, beginnings: Iterable[str], system: str) -> bool:
-    """Return whether a line has one of these kinds, or begins with one of these phrases.
+    """Return whether a line has one of these kinds, or can begin with one of these phrases.
 
+    >>> is_among(Fault.parse("at 0 kill web-1", "kube.proxy"), ["crash"], "kube.proxy")
+    True
     >>> line = Fault.parse("at 0 kubectl -n shop set image deployment/web web=web:2", "kube")
     >>> [is_among(line, [name], "kube") for name in ("set", "set image", "set env", "command")]
     [True, True, False, True]
@@ -109,8 +114,37 @@ def is_among(fault: Fault, beginnings: Iterable[str], system: str) -> bool:
     else:
         words = split_time(fault.format(system))[1].split()
     return any(
-        beginning == fault.kind or words[: len(beginning.split())] == beginning.split()
+        beginning == fault.kind
+        or words[: len(beginning.split())] == beginning.split()
+        or _is_other_spelling(beginning, fault, system)
         for beginning in beginnings
+    )
+
+
+def _is_other_spelling(beginning: str, fault: Fault, system: str) -> bool:
+    """Return whether a line stays the same if a beginning replaces its first words."""
+    if not can_begin_kind(beginning, fault.kind, system):
+        return False
+    words = split_time(fault.format(system))[1].split()
+    for count in range(1, len(beginning.split()) + 2):
+        with suppress(K8sEduError):
+            text = " ".join([beginning, *words[count:]])
+            if vocabulary_of(system).read(text, fault.at_us) == fault:
+                return True
+    return False
+
+
+def can_begin_kind(beginning: str, kind: str, system: str) -> bool:
+    """Return whether a beginning names a kind of line, in any of its spellings.
+
+    >>> [can_begin_kind(word, "partition", "raft") for word in ("partition", "isolate", "crash")]
+    [True, True, False]
+    """
+    kinds = cast("Kinds", vocabulary_of(system))
+    # A spelling such as `isolate NAME` is recognized only together with its argument.
+    return kind in (
+        beginning.split(maxsplit=1)[0],
+        *map(kinds.name_line, (beginning, f"{beginning} NAME")),
     )
 
 

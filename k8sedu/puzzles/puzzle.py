@@ -18,6 +18,7 @@ from k8sedu.language import COMMA, Words, as_bilingual, say
 from k8sedu.puzzles.designs import (
     Design,
     build_design,
+    can_begin_kind,
     check_beginning,
     is_among,
     list_added_lines,
@@ -121,7 +122,10 @@ class Puzzle:
     def allows_kind(self, kind: str) -> bool:
         """Return whether the student may use any line of a kind."""
         allowed = (*self.design, *(self.experiments or ()))
-        return self.experiments is None or any(words.split()[0] == kind for words in allowed)
+        system = self.start.system
+        return self.experiments is None or any(
+            can_begin_kind(beginning, kind, system) for beginning in allowed
+        )
 
     def list_experiments(self, run: Trace) -> list[str]:
         """Return the lines that a run has added to `start`, and that no trial repeats."""

@@ -15,9 +15,11 @@ from support.puzzle_beds import (
     make_service_rush,
 )
 
-from k8sedu import K8sEduError, kube, puzzles, raft
+from k8sedu import K8sEduError, kube, puzzles, raft, service
 from k8sedu.kube.api.examples import WEB
 from k8sedu.puzzles import Measure, Period, Puzzle, PuzzleError, Trial
+from k8sedu.puzzles.designs import is_among
+from k8sedu.sim.faults import Fault
 
 SUBMIT = "submit report tasks=6 cpu=2 memory=4Gi priority=110 duration=10s"
 ANSWERS = [
@@ -182,3 +184,32 @@ def test_the_limits_on_lines_bind_the_judge():
     """A script cannot do what the lab refuses."""
     with pytest.raises(PuzzleError, match="allows only these lines: create, cordon"):
         make_online().judge(f"{SPREAD}; drain big")
+
+
+@pytest.mark.parametrize(
+    ("system", "beginning", "line", "other_line"),
+    [
+        ("kube.proxy", "crash", "kill web-1", "delete web-1"),
+        ("kube.proxy", "crash web-1", "crash web-1", "crash web-2"),
+        ("kube.proxy", "sync period", "sync_period 2s", "scale 2"),
+        ("raft", "isolate", "isolate n1", "crash n1"),
+        ("kube", "crash", "crash node-1", "cut off node-1"),
+        ("kube", "partition", "cut off node-1", "delete pod web-0"),
+    ],
+)
+def test_a_beginning_may_have_any_spelling(system, beginning, line, other_line):
+    faults = [Fault.parse(f"at 1s {text}", system) for text in (line, other_line)]
+    assert [is_among(fault, [beginning], system) for fault in faults] == [True, False]
+
+
+def test_a_design_keeps_a_line_that_is_stored_in_another_spelling():
+    puzzle = Puzzle(
+        "Crash one",
+        start=service.simulate("", duration="1s"),
+        goal=puzzles.pods().at_most(9),
+        trials=[Trial("calm", duration="1s")],
+        design=["crash"],
+        experiments=[],
+    )
+    assert puzzle.read_design("crash web-1").lines == ("kill web-1",)
+    assert [puzzle.allows_kind(kind) for kind in ("kill", "delete")] == [True, False]
