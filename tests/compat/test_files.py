@@ -53,6 +53,9 @@ MARKS = {
     "0.8.0/programs/06_lab_controls.py": pytest.mark.nightly,
     "0.8.0/programs/08_recipes.py": pytest.mark.nightly,
     "0.8.0/programs/18_classes.py": pytest.mark.needs("sandbox"),
+    "0.9.0/programs/06_solved_cluster_puzzles.py": pytest.mark.nightly,
+    # Program 08 repeats the same actions in the usual run.
+    "0.9.0/programs/07_lab_controls.py": pytest.mark.nightly,
 }
 """A stored file → what its tests need."""
 
