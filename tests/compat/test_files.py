@@ -53,6 +53,9 @@ MARKS = {
     "0.8.0/programs/06_lab_controls.py": pytest.mark.nightly,
     "0.8.0/programs/08_recipes.py": pytest.mark.nightly,
     "0.8.0/programs/18_classes.py": pytest.mark.needs("sandbox"),
+    "0.9.0/programs/12_graded_labs.py": pytest.mark.needs("sandbox"),
+    "0.9.0/programs/13_refused_files.py": pytest.mark.needs("sandbox"),
+    "0.9.0/programs/14_shipped_labs.py": (pytest.mark.needs("sandbox"), pytest.mark.nightly),
 }
 """A stored file → what its tests need."""
 
