@@ -56,6 +56,9 @@ MARKS = {
     "0.9.0/programs/06_solved_cluster_puzzles.py": pytest.mark.nightly,
     # Program 08 repeats the same actions in the usual run.
     "0.9.0/programs/07_lab_controls.py": pytest.mark.nightly,
+    "0.9.0/programs/12_graded_labs.py": pytest.mark.needs("sandbox"),
+    "0.9.0/programs/13_refused_files.py": pytest.mark.needs("sandbox"),
+    "0.9.0/programs/14_shipped_labs.py": (pytest.mark.needs("sandbox"), pytest.mark.nightly),
 }
 """A stored file → what its tests need."""
 
