@@ -203,9 +203,16 @@ def is_accepted(facts: Facts, checked: Checked, target: str = "") -> bool:
     """Return True if a grader has accepted the unchecked questions, or the absence of a target, for
     this notebook and this edition.
     """
+    student = checked.result.student
+    acceptances = facts.decisions(Matter.AS_IS, student)
+    if acceptances and not target:
+        # A file that was refused after the decision may be real work, which nobody has seen.
+        refused = attempts.find_unusable_resubmission(facts, student)
+        first_number = refused.id if refused else 0
+        acceptances = [decision for decision in acceptances if decision.number > first_number]
     return any(
         acceptance.target == target and acceptance.basis == find_basis(facts, checked, Matter.AS_IS)
-        for acceptance in facts.decisions(Matter.AS_IS, checked.result.student)
+        for acceptance in acceptances
     )
 
 

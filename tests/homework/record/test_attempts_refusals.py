@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import zipfile
 from pathlib import Path
 
@@ -55,6 +56,19 @@ def test_a_late_wrong_file_leaves_the_points_and_unsettles_them(kind):
     assert points()["s1"] == 12
     assert "s1" not in exported()
     call(f"manual withdraw grades.csv {number_of('s1', 'in second')}")
+    grade("second --regrade")
+    assert exported()["s1"] == 12
+
+
+def test_accepting_one_wrong_file_does_not_accept_the_next():
+    """The next one may be real work that is damaged."""
+    submit("s1")
+    grade(f"first {OPTIONS}")
+    for kind in ("lesson", "handout"):
+        shutil.rmtree("second", ignore_errors=True)
+        submit_wrong("s1", kind)
+        grade("second")
+        expect_earlier_work_to_count()
     grade("second --regrade")
     assert exported()["s1"] == 12
 
