@@ -93,6 +93,8 @@ class Past(NamedTuple):
     """
     lossy_crashes: frozenset[int] = frozenset()
     """The crashes in which a disk loses writes that it has confirmed."""
+    unsafe_disks: frozenset[int] = frozenset()
+    """The steps after which a disk confirms writes before it has stored them."""
     forced_restarts: frozenset[tuple[int, str]] = frozenset()
     """The time and the server of each `force_new_cluster`."""
     inexact_timers: frozenset[str] = frozenset()
@@ -118,6 +120,9 @@ class Past(NamedTuple):
             _label_entries(trace),
             _find_unsettled_steps(trace),
             lossy_crashes,
+            unsafe_disks=frozenset(
+                step.index for step in trace.where("unsafe_disk") if step.detail.get("writes")
+            ),
             forced_restarts=frozenset(
                 (step.time_us, step.actor) for step in trace.where("force_new_cluster")
             ),

@@ -292,7 +292,7 @@ def explain_commit(m: Moment, rows: Sequence[Any], *, is_slide: bool = False) ->
                 "**{v} {verb} committed** with term {t}’s empty entry (not drawn).",
                 "**{v} 已提交：**随任期 {t} 的空条目（未画出）一起提交。",
             )
-    elif m.past.lossy_crashes:
+    elif any(index < m.step.index for index in m.past.unsafe_disks):
         template = Words(
             "**{v} {verb} committed:** {q} has confirmed {it}.", "**{v} 已提交：**{q}已确认。"
         )
