@@ -25,6 +25,12 @@ def draw_run(data, system):
     return run
 
 
+def read_final_state(run):
+    """Leave out the members' decisions, which cite steps by their number."""
+    frame = run[-1].frame
+    return frame.without("nodes"), [node.without("decisions") for node in frame.nodes.values()]
+
+
 def is_pointless(line):
     return [outcome.name for _, outcome in line.outcomes] == ["no effect"]
 
@@ -58,7 +64,7 @@ def test_a_line_without_effect_can_be_left_out(system, data):
         for text, line in zip(texts, run.script, strict=True)
         if not is_pointless(line) or line.kind in (*MOVES_TIMERS, "request", "unsafe_disk")
     ]
-    assert simulate(system, needed, run.seed)[-1].frame == run[-1].frame
+    assert read_final_state(simulate(system, needed, run.seed)) == read_final_state(run)
 
 
 @SYSTEMS

@@ -329,10 +329,7 @@ def test_a_shared_simulation_gives_the_same_verdict(
         exec(answers[question], names)
     stuck, hurry, unseen = given["q2"], given["q3"], seed + 1
     asked = [
-        (judge.carried_out(stuck), names["mended"]),
-        (judge.runs(stuck, seed=0), names["mended"]),
-        (judge.loses_nothing(stuck, seed=unseen), names["mended"]),
-        (judge.leaves_the_rest(stuck, seed=unseen), names["mended"]),
+        *((one, names["mended"]) for one in repairs.RankedJudges.of(stuck)),
         (judge.is_done_in_time(hurry, seed=0), names["chosen"]),
         (judge.answers_everybody(hurry, seed=0), names["chosen"]),
         (judge.has_enough(hurry, seed=unseen), names["chosen"]),

@@ -123,7 +123,12 @@ def test_generated_scripts_have_true_records_and_marks(script):
         assert ("no effect" in fault.label.en) == is_futile
         assert ("no effect" in sentence(run, step).en) == is_futile
         if step.actor in step.frame.nodes and "disk" not in fault.kind.name:
-            assert (run[step.index - 1].frame.nodes == step.frame.nodes) == is_futile
+            # A kubelet drops its findings about a deleted Pod without a step of its own.
+            before, after = (
+                [node.without("findings") for node in frame.nodes.values()]
+                for frame in (run[step.index - 1].frame, step.frame)
+            )
+            assert (before == after) == is_futile
 
 
 def test_no_picture_repairs_a_dead_node():

@@ -95,7 +95,7 @@ def test_a_violated_invariant_is_reported_once(monkeypatch: pytest.MonkeyPatch) 
     """The cluster continues after the alarm."""
     monkeypatch.setattr(
         "k8sedu.kube.sim.recording.broken_by",
-        lambda step, *_: Violation("one node", "planted", step.index),
+        lambda step, *_, **__: Violation("one node", "planted", step.index),
     )
     bench = Bench()
     bench.after(10, "create deployment web --image=nginx")
