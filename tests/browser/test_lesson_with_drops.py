@@ -1,6 +1,7 @@
 """A student finishes lesson 1 in a real JupyterLab, while the connection keeps dropping."""
 
 import os
+import re
 import threading
 from contextlib import contextmanager
 from itertools import cycle
@@ -24,7 +25,6 @@ pytestmark = [pytest.mark.needs("chromium"), pytest.mark.nightly]
 LESSON = source.read_lesson_source("raft_election")
 LOSSES = (("up", "down"), (), ("down",), ("up",))
 """What each drop loses before its connections break. A clean reset loses nothing."""
-IS_AT_REST = "({ k8sedu: view }) => view.model.requests.isSettled && !view.clock.busy"
 SET_SUBSHELLS = """(mode) => {
     jupyterapp.shell.currentWidget.sessionContext.session.kernel.commsOverSubshells = mode;
 }"""
@@ -86,10 +86,6 @@ class Student:
         page.wait_for_timeout(1000)
         self.wifi.reset()
 
-    def watch(self, lab):
-        """Wait until the lab has shown the effect of an action."""
-        self.visit.page.wait_for_function(IS_AT_REST, arg=lab.element_handle(), polling=200)
-
     def answer(self, section, result):
         """Answer a question, and see what happens."""
         form = read_form(section)
@@ -103,10 +99,12 @@ class Student:
     def stop_leaders(self):
         """Solve the first task."""
         lab = self.visit.lab("stop")
-        for _ in range(3):
+        for crashes in range(3):
+            # The lab keeps running, so only its picture tells when there is a new leader.
+            lab.get_by_role("button", name=re.compile(r"^n\d, leader")).first.wait_for()
             with self.acting():
                 lab.get_by_role("button", name="Crash the leader").click()
-            self.watch(lab)
+            lab.get_by_role("button", name=re.compile(r"^n\d, stopped")).nth(crashes).wait_for()
         self.visit.verdict(lab, "right")
 
     def choose(self, task, server, item):
