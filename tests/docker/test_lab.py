@@ -120,7 +120,7 @@ def test_a_typed_command_runs_and_prints() -> None:
     assert laboratory.type("docker run -d -p 8080:80 --name web nginx") == ""
     assert "web answers" in laboratory.type("outside curl 192.168.0.10:8080")
     assert "already allocated" in laboratory.type("docker run -d -p 8080:8080 tomcat")
-    assert "expected" in laboratory.type("docker rum web")
+    assert "try 'docker rm web'" in laboratory.type("docker rum web")
     prompt = laboratory.film.controls[0]
     assert isinstance(prompt, Prompt)
     assert (prompt.value, prompt.failed, len(laboratory.plan)) == ("docker rum web", True, 3)

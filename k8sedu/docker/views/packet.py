@@ -246,8 +246,10 @@ def _draw_numbers(
     for number, arrow in sorted(pairs):
         spots = [_step_along(arrow, layout), _step_along(arrow[::-1], layout)]
         free = (spot for spot in spots if all(math.dist(spot, other) >= 20 for other in taken))
-        taken.append(next(free, spots[0]))
-        yield replace(draw_step_number(f"way/mark/{number}", taken[-1], number), layer=5)
+        # Four arrows can share one short gap. Their numbers would hide each other and the arrows.
+        if spot := next(free, None):
+            taken.append(spot)
+            yield replace(draw_step_number(f"way/mark/{number}", spot, number), layer=5)
 
 
 def _step_along(arrow: Arrow, layout: Layout) -> Point:
