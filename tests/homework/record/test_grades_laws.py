@@ -81,7 +81,7 @@ class _Term(RuleBasedStateMachine):
         self.works = {sender: {} for sender in SENDERS}
         self.wrong_files = {}  # the time of each one that is not withdrawn → its sender
         self.wrong_count = 0
-        self.accepted = set()  # what a grader saw who has accepted a grade as it is
+        self.accepted = {}  # what a grader has accepted as it is → the wrong files until then
         self.groups = {}
         self.class_list = STUDENTS
         self.listed_deadlines = {}
@@ -149,11 +149,18 @@ class _Term(RuleBasedStateMachine):
         return decision != self.look_at(student, what, decision.points)
 
     def is_unchecked(self, student):
-        if (student, self.work_of(student), self.is_lenient) in self.accepted:
+        work = self.work_of(student)
+        later_times = [
+            time
+            for time, sender in self.wrong_files.items()
+            if sender in self.senders_of(student) and time > work.time
+        ]
+        # The minute of a wrong file's time is its number.
+        wrong_number = int(max(later_times)[14:16]) if later_times else 0
+        if self.accepted.get((student, work, self.is_lenient), -1) >= wrong_number:
             return False
-        for time, sender in self.wrong_files.items():
-            if sender in self.senders_of(student) and time > self.work_of(student).time:
-                return True
+        if later_times:
+            return True
         override = self.counting(student, "q1") or self.counting("everyone", "q1")
         return student in self.unchecked and not override
 
@@ -282,14 +289,15 @@ class _Term(RuleBasedStateMachine):
     def accept_as_is(self):
         call("manual settle grades.csv --as-is")
         for student in filter(self.is_unchecked, STUDENTS):
-            self.accepted.add((student, self.work_of(student), self.is_lenient))
+            self.accepted[student, self.work_of(student), self.is_lenient] = self.wrong_count
 
     @rule(groups=groupings, folder=st.sampled_from(["", "first"]))
     def change_groups(self, groups, folder):
         self.groups = dict(zip(STUDENTS, groups, strict=True))
         self.grade(f"{folder} {self.write_groups()}")
 
-    @rule(days=st.dictionaries(students, st.sampled_from([None, 3, 5]), min_size=2))
+    # A listed deadline after an extension would be a conflict, which test_conflicts.py covers.
+    @rule(days=st.dictionaries(students, st.sampled_from([None, 3, 4]), min_size=2))
     def change_class_list(self, days):
         self.class_list = tuple(days)
         self.dated = {student for student, day in days.items() if day}
