@@ -198,11 +198,13 @@ def test_the_limits_on_lines_bind_the_judge():
     ],
 )
 def test_a_beginning_may_have_any_spelling(system, beginning, line, other_line):
+    """An alias selects the lines that it can begin, and no others."""
     faults = [Fault.parse(f"at 1s {text}", system) for text in (line, other_line)]
     assert [is_among(fault, [beginning], system) for fault in faults] == [True, False]
 
 
 def test_a_design_keeps_a_line_that_is_stored_in_another_spelling():
+    """The trials repeat it, and the menu offers it."""
     puzzle = Puzzle(
         "Crash one",
         start=service.simulate("", duration="1s"),
