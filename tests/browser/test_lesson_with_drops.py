@@ -100,7 +100,7 @@ class Student:
         """Solve the first task."""
         lab = self.visit.lab("stop")
         for crashes in range(3):
-            # The lab keeps running, so only its picture tells when there is a new leader.
+            # The lab keeps running, so only its picture shows when there is a new leader.
             lab.get_by_role("button", name=re.compile(r"^n\d, leader")).first.wait_for()
             with self.acting():
                 lab.get_by_role("button", name="Crash the leader").click()
