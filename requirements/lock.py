@@ -7,6 +7,7 @@ are locked already stay, unless `make lock LOCK_FLAGS=--upgrade` asks for newer 
 - `all.txt`: every extra
 - `lab.txt`, `docs.txt`, `test.txt`: what `make lab`, `make docs` and `make test` install of it
 - `mutants.txt`, `quick.txt`: what `make mutants` and `make quick` add
+- `overrides.in` is written by hand, and lifts version limits of what these two add
 - `lowest.txt`: the oldest versions that pyproject.toml admits, for the test that they work; without
   nbgrader
 """
@@ -75,7 +76,7 @@ def main(flags: list[str]) -> None:
         options = [f"--extra={extra}" for extra in wanted.split(",")]
         resolve(f"{purpose}.txt", builders, *options, *same)
     for group, packages in project["dependency-groups"].items():
-        resolve(f"{group}.txt", packages, *same)
+        resolve(f"{group}.txt", packages, "--overrides=requirements/overrides.in", *same)
     tools = [line for line in extras.pop("test") if name_of(line) not in LINTERS]
     del extras[NEEDS_NEWER]
     declared = sum(extras.values(), project["project"]["dependencies"] + tools + builders)

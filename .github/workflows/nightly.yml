@@ -13,9 +13,13 @@ jobs:
   nightly:
     runs-on: ubuntu-latest
     timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        python: ["3.11", "3.15"] # the lowest versions are locked for Python 3.11
     container:
-      # Debian as root, which .ci/equipped needs. The lowest versions are locked for Python 3.11.
-      image: python:3.11-bookworm
+      # Debian as root, which .ci/equipped needs.
+      image: python:${{ matrix.python }}-bookworm
       # bubblewrap creates namespaces and mounts, and the sandboxes' tests leave orphans to reap.
       options: --privileged --init
     steps:
@@ -24,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -29,11 +29,11 @@ from k8sedu.web.live.pip_command import index_variables, pip_command
 VERSION = "314.0.8"
 SHA512 = "74Wq1kXOC+CCEzAfxuRAO701nAcCMLjf8NrwvWpu8S41dVMXwXmLQ05dYB+F4e46AdnGo0oq7YHSVUpHsoarLQ=="
 """Checksum of the package's archive, as published by the registry."""
-NUMPY = "2.6.0rc1"
+NUMPY = "2.6.0"
 """The first release with a wheel for this Pyodide."""
 PLATFORM = "pyemscripten_2026_0_wasm32"
 NUMPY_SHA512 = (
-    "6Ch7AOl3icz9+k4sNIEpVOaKL1za3A3Eh6jafCig2K7XZ+ts2X9vpZ5M8N714XuQI7HvG9RZZ/FfbnRYXSarfA=="
+    "68ITROwuZ23oxw2NxQ14oA1FeC3JhFgJfdnUepLqeoRvghye2LdHGN9GmLp9Y+seaonlbI8rUK0J0DQehy+2Jw=="
 )
 FILES = (
     "pyodide.mjs",
