@@ -76,7 +76,7 @@ class _Globals(dict[str, Any]):
         return fallback[name]
 
     def get(self, name: str, default: Any = None) -> Any:
-        return self[name] if name in self else default  # noqa: SIM401  # this is `get`
+        return self[name] if name in self else default
 
 
 class _Main(ModuleType):
