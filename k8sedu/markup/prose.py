@@ -24,9 +24,8 @@ from k8sedu.markup.notebook import NotebookError
 from k8sedu.markup.notices import collect_notices
 
 try:
-    from pygments import highlight
+    from pygments import highlight, lexers
     from pygments.formatters.html import HtmlFormatter
-    from pygments.lexers import get_lexer_by_name
     from pygments.util import ClassNotFound
 except ImportError as error:
     raise NotebookError(
@@ -263,8 +262,10 @@ def highlight_code(code: str, language: str = "python") -> str:
     '<pre class="code"><code><span class="n">x</span> <span class="o">=</span> <span
     class="mi">1</span></code></pre>'
     """
+    # Pygments 3 has renamed this function, and warns about the old name.
+    find_lexer = getattr(lexers, "get_lexer_by_alias", None) or lexers.get_lexer_by_name
     try:
-        lexer = get_lexer_by_name(language, stripall=False)
+        lexer = find_lexer(language, stripall=False)
     except ClassNotFound:
         return f'<pre class="code"><code>{escape(code.rstrip())}</code></pre>'
     html = highlight(code, lexer, HtmlFormatter(nowrap=True)).rstrip()

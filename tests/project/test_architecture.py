@@ -484,9 +484,9 @@ def test_importing_loads_no_third_party_package(name: str) -> None:
     loaded = subprocess.run(
         [sys.executable, "-c", script], capture_output=True, text=True, check=True, timeout=600
     ).stdout.split()
-    foreign = (
-        {module.split(".")[0] for module in loaded} - set(sys.stdlib_module_names) - {"k8sedu"}
-    )
+    # Python's build generates this module, so the list of the standard library lacks it.
+    standard = {*sys.stdlib_module_names, "_missing_stdlib_info"}
+    foreign = {module.split(".")[0] for module in loaded} - standard - {"k8sedu"}
     assert foreign <= ({"numpy"} if name in NUMPY_SYSTEMS else set())
 
 

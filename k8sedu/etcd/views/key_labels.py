@@ -12,13 +12,18 @@ from collections.abc import Iterator
 from contextlib import suppress
 from functools import lru_cache
 from itertools import pairwise, takewhile
-from os.path import commonprefix
 
 from k8sedu.etcd.commands import FORMS
 from k8sedu.etcd.frames import StoreFrame
 from k8sedu.etcd.inspection.one_line import CONTROL
 from k8sedu.language import Words, as_bilingual
-from k8sedu.stage.layout.labels import NO_LABELS, Labels, fit_sentence, label_names
+from k8sedu.stage.layout.labels import (
+    NO_LABELS,
+    Labels,
+    fit_sentence,
+    label_names,
+    measure_common_prefix,
+)
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, text_width, widest
 
 LONGEST = 48
@@ -76,7 +81,9 @@ def label_keys(keys: frozenset[str], width: float = KEY_ROOM) -> Labels:
     """Return the labels of all keys of a run."""
     texts = {key: printable(key) for key in sorted(keys)}
     labels = label_names(texts.values(), width)
-    shared_length = commonprefix(list(labels)).rfind("/") + 1  # noqa: RUF071 (keys are not files)
+    names = list(labels)
+    prefix = names[0][: measure_common_prefix(names)] if names else ""
+    shared_length = prefix.rfind("/") + 1
     return Labels(
         {key: _add_folder(labels[text], text[shared_length:], width) for key, text in texts.items()}
     )

@@ -167,8 +167,8 @@ def _drop_shared_words(names: list[str]) -> Iterator[list[str]]:
     distinct_names = hosts if len(set(hosts)) == len(names) else names
     word_lists = [_split_words(name) for name in distinct_names]
     # Each name keeps at least one word. The second slice reads the words after that one backward.
-    shared_at_start = _measure_common_prefix([words[:-1] for words in word_lists])
-    shared_at_end = _measure_common_prefix([words[:shared_at_start:-1] for words in word_lists])
+    shared_at_start = measure_common_prefix([words[:-1] for words in word_lists])
+    shared_at_end = measure_common_prefix([words[:shared_at_start:-1] for words in word_lists])
     if all(name.startswith("/") for name in names):
         shared_at_end = 0  # the end of a path names the object, even if all paths share it
     # Drop `start` words at the front, one more each time, and none or all of those at the end.
@@ -181,7 +181,7 @@ def _drop_shared_words(names: list[str]) -> Iterator[list[str]]:
             yield [f"{text.rstrip(_SEPARATORS)}…" for text in texts] if end else texts
 
 
-def _measure_common_prefix(rows: Sequence[Sequence[str]]) -> int:
+def measure_common_prefix(rows: Sequence[Sequence[str]]) -> int:
     """Return the length of the common prefix of all rows, in words or letters."""
     columns = zip(*rows, strict=False)
     return len(list(takewhile(lambda column: len(set(column)) == 1, columns)))
@@ -214,7 +214,7 @@ def _shorten_distinctly(texts: Sequence[str], max_width: float) -> dict[str, str
 
 def _propose_labels(group: list[str], max_width: float) -> Iterator[list[str]]:
     """Yield labels that begin ever closer to the first difference; then also cut their ends."""
-    prefix = group[0][: _measure_common_prefix(group)]
+    prefix = group[0][: measure_common_prefix(group)]
     word_start = max(map(prefix.rfind, _SEPARATORS)) + 1
     starts = filter(None, (word_start, len(prefix)))
     forms = [group, *([f"…{text[start:]}" for text in group] for start in starts)]

@@ -259,12 +259,12 @@ def points_of(arrived: Ints, used: Ints, *, capacity: int, load: int) -> dict[in
         is_at_target = percent == target
         earlier = np.flatnonzero(percent <= target)
         if is_at_target.any():
-            allocated = used[is_at_target].mean()
+            allocated = float(used[is_at_target].mean())
         elif len(earlier):
-            allocated = used[earlier[-1]]  # a large Pod has skipped this percentage
+            allocated = float(used[earlier[-1]])  # a large Pod has skipped this percentage
         else:
             allocated = 0
-        points[target] = round(float(allocated) * 100 / capacity, 3)
+        points[target] = round(allocated * 100 / capacity, 3)
     return points
 
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from functools import lru_cache
-from os.path import commonprefix
 
+from k8sedu.stage.layout.labels import measure_common_prefix
 from k8sedu.stage.scenes.text_metrics import fit
 
 REVISIONS_LENGTH = 13
@@ -37,7 +37,7 @@ def shorten_compared_keys(first: str, second: str) -> list[tuple[str, str]]:
     >>> shorten_compared_keys("/services/redis/10.0.3.9:8080", "/services/web/10.0.3.1:8080")[1]
     ('…redis/10.0.3.9:8080', '…web/10.0.3.1:8080')
     """
-    prefix = commonprefix([first, second])  # noqa: RUF071 (keys sort letter by letter)
+    prefix = first[: measure_common_prefix([first, second])]
     pairs = [(first, second)]
     after_shared_folder = prefix.rfind("/") + 1
     last_shared_letter = max(len(prefix) - 1, 0)

@@ -156,11 +156,12 @@ def _standard_deviation(
     is half of their difference.
     """
     if len(fractions) == 2:
-        return np.where(has_resource.all(axis=0), np.abs((fractions[0] - fractions[1]) / 2), 0.0)
+        half_difference: NDArray[np.float64] = np.abs((fractions[0] - fractions[1]) / 2)
+        return np.where(has_resource.all(axis=0), half_difference, 0.0)
     resource_count = has_resource.sum(axis=0)
     mean = _sum_in_order(np.where(has_resource, fractions, 0.0)) / np.maximum(resource_count, 1)
     squares = _sum_in_order(np.where(has_resource, (fractions - mean) * (fractions - mean), 0.0))
-    deviation = np.sqrt(squares / np.maximum(resource_count, 1))
+    deviation: NDArray[np.float64] = np.sqrt(squares / np.maximum(resource_count, 1))
     if (resource_count == 2).any():
         highest = np.where(has_resource, fractions, -np.inf).max(axis=0)
         lowest = np.where(has_resource, fractions, np.inf).min(axis=0)

@@ -83,7 +83,8 @@ class Labels:
         codes = self.codes(key)
         # The answer for a missing label comes last, where the code -1 selects it.
         answers: list[Any] = [*map(test, self._values[key]), test(None)]
-        return np.array(answers, dtype=bool)[codes]
+        passes: NDArray[np.bool_] = np.array(answers, dtype=bool)[codes]
+        return passes
 
     def one_of(self, key: str, values: tuple[str, ...]) -> Truth:
         """Return the rows whose label has one of these values. O(rows) per value."""
