@@ -1,4 +1,5 @@
-"""Move parts that many pages of a site share to separate files: the player, reveal.js, and charts.
+"""Move parts that many pages of a site share to separate files: the player, reveal.js, charts,
+films and runs.
 
 A page that is built alone contains everything. In a site of 150 pages, the same 350 kB of scripts
 would be in every deck, and each chart in a lesson and in its slides. So the site has one folder
@@ -16,13 +17,16 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Callable
 from functools import partial
 from hashlib import sha256
 from pathlib import Path
 
 from k8sedu.host.files import write_whole
 from k8sedu.markup.embedding import read_data_uri
-from k8sedu.publishing.website.small_charts import minify_chart
+from k8sedu.publishing.website.shared_data import extract_films, extract_runs
+from k8sedu.publishing.website.small_charts import MATPLOTLIB_FIGURE, minify_chart
+from k8sedu.publishing.website.theme_pairs import DARK, merge_themes
 
 FOLDER = "shared"
 MIN_PART_LENGTH = 10_000
@@ -39,10 +43,15 @@ PLAYER = re.compile(
 )
 """Matches the player's module, and the plain script (`saving`) that follows it."""
 MODULE = re.compile(r'<script type="module">\n(.*?)</script>', re.DOTALL)
+CHART = r'data:image/svg\+xml[;,][^"]*'
+THEME_PAIR = re.compile(
+    rf'(?<=<div class="on-light"><img src=")(?P<light>{CHART})'
+    rf'(?P<between>"[^>]*></div><div class="on-dark"><img src=")(?P<dark>{CHART})'
+)
 PARTS = (
     (re.compile(r"<script>(.*?)</script>", re.DOTALL), "js", '<script src="{}"></script>'),
     (re.compile(r"<style>(.*?)</style>", re.DOTALL), "css", '<link rel="stylesheet" href="{}">'),
-    (re.compile(r'(?<=<img src=")(data:image/svg\+xml[;,][^"]*)'), "svg", "{}"),
+    (re.compile(f'(?<=<img src=")({CHART})'), "svg", "{}"),
 )
 """The other parts: the pattern that finds a part in a page, the extension of its file, and the link
 to this file.
@@ -100,8 +109,24 @@ def extract_shared_files(page: str, site: Path, path: str) -> tuple[str, list[st
         content = minify_chart(read_data_uri(match[1])) if is_chart else match[1].encode()
         return link.format(write_shared(content, extension))
 
+    def link_script(script: str) -> str:
+        return f'<script src="{write_shared(script.encode(), "js")}"></script>'
+
     page = PLAYER.sub(link_player, page)
+    page = THEME_PAIR.sub(partial(_link_theme_pair, write_shared=write_shared), page)
+    page = extract_runs(extract_films(page, link_script), link_script)
     for pattern, extension, link in PARTS:
         page = pattern.sub(partial(link_part, extension=extension, link=link), page)
     page = MODULE.sub(link_module, page)
     return page, sorted(set(names))
+
+
+def _link_theme_pair(match: re.Match[str], write_shared: Callable[[bytes, str], str]) -> str:
+    light, dark = (read_data_uri(match[theme]) for theme in ("light", "dark"))
+    # Another drawing may have a style sheet, which its `style` attributes must overrule.
+    is_chart = MATPLOTLIB_FIGURE in light
+    chart = merge_themes(minify_chart(light), minify_chart(dark)) if is_chart else None
+    if chart is None:
+        return match[0]
+    file = write_shared(chart, "svg")
+    return f"{file}{match['between']}{file}#{DARK}"

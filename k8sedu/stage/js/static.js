@@ -1,8 +1,10 @@
 // The same player in a page without a kernel: a model that answers from the page itself. Mounts every film that has not been mounted yet.
 
+// A site stores a film once for both languages, and adds "#zh" on a Chinese page (see shared_data.py).
 const unpack = async (text) => {
-  const bytes = Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
-  return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).json();
+  const [packed, language] = text.split("#"), bytes = Uint8Array.from(atob(packed), (char) => char.charCodeAt(0));
+  const json = await new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).text();
+  return JSON.parse(language ? json.replaceAll('"language":"en"', `"language":"${language}"`) : json);
 };
 
 const modelOf = (state, markup) => ({

@@ -88,7 +88,7 @@ def test_every_link_leads_to_a_file(built: Path) -> None:
             target = page.parent / file
             assert target.is_file(), (page, link)
             assert not anchor or f'id="{anchor}"' in target.read_text("utf-8"), (page, link)
-        for part in re.findall(r'"([./]*shared/[^"]+)"', page.read_text(encoding="utf-8")):
+        for part in re.findall(r'"([./]*shared/[^"#]+)["#]', page.read_text(encoding="utf-8")):
             assert (page.parent / part).resolve().is_file(), (page, part)
 
 
