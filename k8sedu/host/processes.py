@@ -31,6 +31,7 @@ import sys
 import threading
 import time
 import traceback
+import warnings
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import CancelledError, Executor, Future
 from concurrent.futures.process import BrokenProcessPool
@@ -269,7 +270,10 @@ class _Pool(Executor):
             process = context.Process(
                 target=_run_worker, args=(worker_end, lifeline, inherited), daemon=True
             )
-            process.start()
+            with warnings.catch_warnings():
+                # A kernel always has other threads, so each sweep in a notebook would warn.
+                warnings.filterwarnings("ignore", ".* is multi-threaded", DeprecationWarning)
+                process.start()
             worker_end.close()
             self._workers.append((process, parent_end))
         gc.unfreeze()
