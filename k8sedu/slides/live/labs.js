@@ -27,7 +27,7 @@ const MESSAGE_MS = 5000;
 
 const deck = Reflect.get(window, "k8seduDeck");
 const reveal = Reflect.get(window, "Reveal");
-/** @param {keyof LAB_WORDS} name */
+/** @param {keyof typeof LAB_WORDS} name */
 const labWord = (name) => LAB_WORDS[name][document.documentElement.lang.startsWith("zh") ? 1 : 0];
 
 /** @param {string} key @param {() => void} act @returns {HTMLElement} */
@@ -40,7 +40,7 @@ function makeButton(key, act) {
   return button;
 }
 
-/** @param {HTMLElement} button @param {keyof LAB_WORDS} name */
+/** @param {HTMLElement} button @param {keyof typeof LAB_WORDS} name */
 const labelButton = (button, name) => button.replaceChildren(labWord(name), ...(button.dataset.key ? [h("kbd", {}, button.dataset.key)] : []));
 
 /** The lab of one animation, with the experiments that the lecturer has made in it. */
@@ -181,7 +181,7 @@ let prepareTimer = 0;
 let messageTimer = 0;
 const message = h("p", { class: "lab-message", role: "status" });
 
-/** @param {keyof LAB_WORDS} [name] */
+/** @param {keyof typeof LAB_WORDS} [name] */
 function showMessage(name) {
   clearTimeout(messageTimer);
   message.textContent = name ? labWord(name) : "";

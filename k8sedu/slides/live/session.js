@@ -4,7 +4,7 @@ import { places, showFilm } from "../../stage/js/live.js";
 import { askPython } from "../../stage/js/python.js";
 
 /** @typedef {import("../../stage/js/player.js").Player} Player */
-/** @typedef {{time: number, kind: string, actor: string, stage: number}} ShownFrame */
+/** @typedef {import("../../stage/js/types.js").Frame} Frame */
 
 const STEP_MS = 1500; // the longest that the way to the next step plays
 const FLATTEST_PAPER = 0.4; // its height by its width
@@ -120,13 +120,11 @@ export class Session {
   /** Pause at the moment that a slide shows. @param {Player} slidePlayer */
   standAtMomentOf(slidePlayer) {
     const { time, index } = slidePlayer.clock;
-    /** @type {ShownFrame} */
     const shown = slidePlayer.film.frames[index];
-    /** @type {ShownFrame[]} */
     const frames = this.view.film.frames;
     // Several steps can share an instant, and the slide may show an early one.
-    const isSameEvent = (/** @type {ShownFrame} */ frame) => frame.time === time && frame.kind === shown.kind && frame.actor === shown.actor;
-    const exactStep = frames.findLastIndex((frame) => isSameEvent(frame) && frame.stage === shown.stage);
+    const isSameEvent = (/** @type {Frame} */ frame) => frame.time === time && frame.kind === shown.kind && frame.actor === shown.actor;
+    const exactStep = frames.findLastIndex((/** @type {Frame} */ frame) => isSameEvent(frame) && frame.stage === shown.stage);
     const step = exactStep < 0 ? frames.findLastIndex(isSameEvent) : exactStep;
     this.standAt(() => (step < 0 ? this.view.clock.seek(time) : this.view.clock.jump(step)));
   }

@@ -41,7 +41,7 @@ export class EditorBox {
     return this.player.film.controls.find(({ id }) => id === this.id);
   }
 
-  /** @param {keyof EDITOR_WORDS} name */
+  /** @param {keyof typeof EDITOR_WORDS} name */
   word(name) {
     return EDITOR_WORDS[name][this.player.language === "zh" ? 1 : 0];
   }

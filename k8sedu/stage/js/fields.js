@@ -17,7 +17,7 @@ const ROW_LETTERS = 25; // more do not fit into one row
  */
 export function fieldOf(control, say, send) {
   const makers = { button: buttonField, toggle: toggleField, choice: choiceField, slider: sliderField, range: rangeField, textbox: textField };
-  const element = makers[/** @type {keyof makers} */ (control.kind)](control, say, send);
+  const element = makers[/** @type {keyof typeof makers} */ (control.kind)](control, say, send);
   element.dataset.control = control.id;
   return element;
 }

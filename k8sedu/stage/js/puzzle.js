@@ -151,7 +151,7 @@ export class PuzzlePanel {
     return pair[this.player.language === "zh" ? 1 : 0];
   }
 
-  /** @param {keyof PUZZLE_WORDS} name */
+  /** @param {keyof typeof PUZZLE_WORDS} name */
   word(name) {
     return this.pick(PUZZLE_WORDS[name]);
   }

@@ -120,7 +120,7 @@ export class ScriptBox {
     return pair[this.player.language === "zh" ? 1 : 0];
   }
 
-  /** @param {keyof SCRIPT_WORDS} name */
+  /** @param {keyof typeof SCRIPT_WORDS} name */
   word(name) {
     return this.pick(SCRIPT_WORDS[name]);
   }

@@ -82,7 +82,7 @@ export class Stretches extends KeySteps {
     this.setWaiting(Boolean(film.frames[clock.index].isGap));
   }
 
-  /** @param {keyof STRETCH_WORDS} name */
+  /** @param {keyof typeof STRETCH_WORDS} name */
   say(name) {
     return STRETCH_WORDS[name][this.player.language === "zh" ? 1 : 0];
   }

@@ -63,7 +63,7 @@ export function joinTalk(player) {
   const slide = findTalkSlide(player.el);
   if (!slide || /print-pdf/.test(location.search) || isFollower(slide, player)) return;
   const { clock, el } = player;
-  const stops = [clock.index];
+  const stops = [/** @type {number} */ (clock.index)];
   while (stops[stops.length - 1] < clock.last) stops.push(Math.min(clock.last, clock.nextTold(stops[stops.length - 1])));
   const steps = insertSteps(slide, el, stops.length - 1);
   let shownStep = 0;
@@ -79,7 +79,7 @@ export function joinTalk(player) {
   }
   followFragments();
   el.addEventListener("k8sedu-step", () => {
-    shownStep = Math.max(0, stops.findLastIndex((stop) => stop <= clock.index));
+    shownStep = Math.max(0, stops.findLastIndex((stop) => stop <= /** @type {number} */ (clock.index)));
     steps.forEach((step, number) => step.classList.toggle("visible", number < shownStep));
   });
   el.style.textAlign = "start";

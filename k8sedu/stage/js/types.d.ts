@@ -64,6 +64,9 @@ export interface Outline {
 }
 
 export interface Frame {
+  time: number;
+  kind: string;
+  actor: string;
   title: Text;
   /** Whether this only holds the place of a frame that the kernel has not drawn yet. */
   isGap?: boolean;
