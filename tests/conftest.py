@@ -32,7 +32,11 @@ from timing.durations import Stopwatch
 # If pytest loaded this package itself, for its doctests, it would lack its older names.
 import k8sedu.kube  # noqa: F401 (see above)
 from k8sedu.defaults import CURRENT, use_defaults
+from k8sedu.host.gc_pauses import free_memory, resident_bytes
 
+KEPT_BYTES = pytest.StashKey[int]()
+"""The memory of this process after its last full garbage collection."""
+MAX_GARBAGE_BYTES = 1_000_000_000
 CACHED = type(cache(print))
 OWN_RECORDINGS = Path(__file__).parent / "conformance"
 CONFORMANCE = Path(os.environ.get("K8SEDU_CONFORMANCE") or OWN_RECORDINGS)
@@ -187,6 +191,10 @@ def _no_leftovers(request: pytest.FixtureRequest) -> Iterator[None]:
             value.cache_clear()
     if "ipywidgets" in sys.modules:  # it keeps each open widget, with its whole film
         sys.modules["ipywidgets"].Widget.close_all()
+    # With the suite's thresholds, old cycles are rarely collected, and a worker outgrows 10 GB.
+    if resident_bytes() > request.config.stash.get(KEPT_BYTES, 0) + MAX_GARBAGE_BYTES:
+        free_memory()
+        request.config.stash[KEPT_BYTES] = resident_bytes()
     # After a kernel has failed to start, nbclient's event loop still collects signals. A later
     # test's Ctrl-C would then stop the next notebook.
     if threading.current_thread() is threading.main_thread():
