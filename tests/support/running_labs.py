@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.widgets.explore import Event
-from k8sedu.stage.widgets.script_lab import ScriptLab
+from k8sedu.stage.widgets.running_lab import RunningLab
 
 
 class Reader:
@@ -72,7 +72,7 @@ class Reader:
 
 def measure_growth(values, *, seconds):
     """Play the labs among these values, and return by how many bytes their outputs have grown."""
-    labs = {value for value in values if isinstance(value, ScriptLab)}
+    labs = {value for value in values if isinstance(value, RunningLab)}
     assert labs
 
     def count_bytes():
