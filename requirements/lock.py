@@ -7,7 +7,7 @@ are locked already stay, unless `make lock LOCK_FLAGS=--upgrade` asks for newer 
 - `all.txt`: every extra
 - `lab.txt`, `docs.txt`, `test.txt`: what `make lab`, `make docs` and `make test` install of it
 - `mutants.txt`, `quick.txt`: what `make mutants` and `make quick` add
-- `overrides.in` is written by hand, and lifts version limits of what these two add
+- `overrides.in` is written by hand, and lifts version limits in those two files
 - `lowest.txt`: the oldest versions that pyproject.toml admits, for the test that they work; without
   nbgrader
 """

@@ -1,6 +1,6 @@
 """Store the films of a site, and the runs of its labs, once for the pages of both languages.
 
-Each becomes a script that puts the data back where it stood. The browser runs that script while it
+Each becomes a script that puts the data back into its page. The browser runs that script while it
 reads the page, so the page's own scripts find the data as in a page that is built alone.
 """
 
