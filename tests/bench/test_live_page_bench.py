@@ -333,12 +333,10 @@ def test_an_answer_comes_nearly_as_soon_as_from_a_kernel(
 
     # The ratio depends on the build of CPython, which is the baseline. The bound allows for an
     # optimized build, such as that of conda-forge.
-    expect(
-        measure,
-        {"the response to a click in a live page / with a kernel": Target(goal=3, bound=2.3)},
-        turns=7,
-    )
-    page.close()
+    targets = {"the response to a click in a live page / with a kernel": Target(goal=3, bound=2.3)}
+    # `expect` raises after a miss, and an open lab would keep both cores busy in later benchmarks.
+    with page:
+        expect(measure, targets, turns=7)
 
 
 @pytest.mark.needs("npm")
