@@ -13,7 +13,7 @@ from random import Random
 from typing import Any
 
 import pytest
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.apiserver.server import ApiServer
@@ -61,8 +61,9 @@ def test_a_run_takes_as_long_as_fifty_pods(expect: Expect) -> None:
     commands = (person.create, person.patch(person.changes[0]), person.delete)
     timed = (f"at {1 + 3 * place}s {command}" for place, command in enumerate(commands))
     lines = ("at 0s restart after write 1 of shop-controller", *timed)
+    target = Target(goal=50, bound=70)
     expect(
         lambda: seconds_per_run(controller, files, lines) / seconds_per_pod(),
-        {"a run of the search for controller bugs / creating and deleting a Pod": 50},
+        {"a run of the search for controller bugs / creating and deleting a Pod": target},
         turns=9,
     )

@@ -333,7 +333,7 @@ def test_an_answer_comes_nearly_as_soon_as_from_a_kernel(
 
     # The ratio depends on the build of CPython, which is the baseline. The bound allows for an
     # optimized build, such as that of conda-forge.
-    targets = {"the response to a click in a live page / with a kernel": Target(goal=3, bound=2.3)}
+    targets = {"the response to a click in a live page / with a kernel": Target(goal=3, bound=3)}
     # `expect` raises after a miss, and an open lab would keep both cores busy in later benchmarks.
     with page:
         expect(measure, targets, turns=7)

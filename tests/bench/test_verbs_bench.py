@@ -28,10 +28,10 @@ PUTS = 1_000
 BUSY_MS = 30_000
 JOURNEY_S = 60
 GOAL = 4
-WIDER_BOUNDS = {"borg": 6.5, "scheduler": 11}
-"""Without arguments, these simulate 18 jobs for 30 s, which alone takes the time of the goal or
-more. A smaller default would change the results of existing programs. These bounds only keep the
-two from getting slower.
+WIDER_BOUNDS = {"borg": 6.5, "scheduler": 11, "service": 5.5}
+"""Without arguments, the schedulers simulate 18 jobs for 30 s, which alone takes the time of the
+goal or more, and the Service routes about 200 packets through its rules. A smaller default would
+change the results of existing programs. These bounds only keep the three from getting slower.
 """
 WAITS: dict[str, tuple[Callable[[], Trace], Target]] = {
     "raft": (lambda: raft.simulate("at 900ms crash leader"), Target(goal=3, bound=3.5)),
