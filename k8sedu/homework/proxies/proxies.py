@@ -349,4 +349,6 @@ def _is_value_type(kind: type) -> bool:
         return kind is numpy.ndarray or issubclass(kind, numpy.generic)
     if package == "pandas":
         return kind.__name__ in ("DataFrame", "Series", "Index", "Timestamp")
+    if kind.__name__.startswith("_"):  # a deque's iterator is in `collections`, but is not copied
+        return False
     return kind in VALUE_TYPES or package in ("collections", "fractions", "decimal", "datetime")

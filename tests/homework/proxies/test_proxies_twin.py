@@ -128,6 +128,7 @@ SAME = (
     Case("from math import sqrt as root", "pass", "assert root(4) == 2"),
     Case("from math import exp as e", "from math import cos as e", "assert e(1) > 2"),
     Case("from statistics import mean", "def mean(x): return 2", "assert mean([1, 3]) == 2"),
+    Case(*["def w(): return iter(deque([1, 2]))"] * 2, "assert next(w()) == 1"),
     Case("import json", "pass", "assert json.loads('1')"),
     Case("import cmath", "import cmath", "assert cmath.isclose(1, 1)"),
     Case("g = list(rows)", "g = rows", "assert g == rows and g is not rows", "rows = [1]"),
