@@ -230,8 +230,11 @@ def starts_answering(url: str, server: subprocess.Popen[bytes]) -> bool:
             return False
         try:
             urllib.request.urlopen(f"{url}/api", timeout=60).close()
+        except urllib.error.HTTPError as refusal:
+            refusal.close()  # a hub's proxy answers before the hub, and Python warns of open errors
         except (urllib.error.URLError, http.client.HTTPException, ConnectionError, TimeoutError):
-            time.sleep(0.25)
+            pass
         else:
             return True
+        time.sleep(0.25)
     return False
