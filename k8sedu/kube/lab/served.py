@@ -127,8 +127,9 @@ def draw_recent_film(served: ServedCluster, *, seen: int = 0) -> Document:
         served: the cluster.
         seen: the number of steps in the viewer's film.
     """
-    trace = served.recent()
-    dropped_steps = served.steps - len(trace) if seen else 0
+    with served.changed:  # otherwise the clock may add steps, which would count as dropped
+        trace = served.recent()
+        dropped_steps = served.steps - len(trace)
     first_unseen = max(0, seen - dropped_steps)
     last_s = trace.duration_us / 1e6
     start_s = last_s

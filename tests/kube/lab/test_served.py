@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import re
+import threading
 import urllib.error
 import urllib.request
 from collections.abc import Iterator
@@ -35,6 +36,28 @@ def test_the_film_shows_what_was_typed_last(served: ServedCluster) -> None:
     assert film.frames[film.start].kind == "command"
     assert film.plays
     assert draw_recent_film(served, seen=served.steps).start is None
+
+
+def test_steps_that_happen_during_an_update_do_not_move_the_film(monkeypatch) -> None:
+    """The clock has its own thread, and its new steps must not count as dropped ones."""
+    with ServedCluster(Settings(nodes=1, requests_per_s=0)) as cluster:
+        cluster.skip(1)
+        seen = cluster.steps
+        cluster.do("create deployment web --image=web:1 --replicas=10")
+        clock = threading.Thread(target=cluster.skip, args=(5,))
+        read_recent = cluster.recent
+
+        def read_recent_and_run_clock():
+            trace = read_recent()
+            clock.start()
+            clock.join(timeout=0.5)
+            return trace
+
+        monkeypatch.setattr(cluster, "recent", read_recent_and_run_clock)
+        film = draw_recent_film(cluster, seen=seen)
+        clock.join()
+    assert film.plays
+    assert film.frames[film.start or 0].kind == "command"
 
 
 def test_the_film_has_a_page_for_those_who_know_the_token(served: ServedCluster) -> None:
