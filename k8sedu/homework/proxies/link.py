@@ -37,7 +37,7 @@ from k8sedu.homework.proxies.proxies import (
     read_local_attribute,
 )
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
-from k8sedu.homework.sandbox.inside.serving import ORIGINAL
+from k8sedu.homework.sandbox.inside.serving import ORIGINAL, list_special_methods
 from k8sedu.homework.sandbox.inside.shared_containers import SharedContainers, containers_in, fill
 from k8sedu.homework.sandbox.inside.tagged_values import loses_views
 from k8sedu.homework.sandbox.job import Refusal, Value, make_refusal
@@ -380,8 +380,9 @@ class Link:
         return self._objects[number]
 
     def _make_proxy(self, kind: type) -> Any:
-        if type(kind) is not Mirror:  # a plain `object()`, or a very long range
-            special = ("__iter__", "__len__", "__getitem__") if kind is not object else ()
+        if type(kind) is not Mirror:
+            # We have the class, but no copy of the object: a `UserList`, or a very long range.
+            special = list_special_methods(kind)
             kind = make_mirror_class(self, -1, ("", kind.__name__, ""), [kind], special)
         return object.__new__(kind)
 

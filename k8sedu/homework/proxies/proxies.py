@@ -58,9 +58,7 @@ LINK = "_k8sedu_link"
 NUMBER = "_k8sedu_number"
 """The attribute with the number under which the sandbox knows an object or a class."""
 SPECIAL = "_k8sedu_special"
-"""The attribute with the names of a class's special methods. One that the notebook itself defines
-is listed twice: as "__eq__" and as "own __eq__".
-"""
+"""The attribute with the names of a class's special methods, from `list_special_methods`."""
 TEXT = "_k8sedu_text"
 """The attribute with an error's message."""
 LOCAL_CLASS = "_k8sedu_real"
@@ -342,7 +340,7 @@ def _find_local_class(module: str, name: str) -> type | None:
 
 
 def _is_value_type(kind: type) -> bool:
-    """Return True for a class whose instances arrive as copies, so that it needs no mirror."""
+    """Return True for a class that needs no mirror. Its instances usually arrive as copies."""
     package = kind.__module__.partition(".")[0]
     if package == "numpy":
         numpy = sys.modules["numpy"]

@@ -14,7 +14,7 @@ from k8sedu.homework.assignment.assignment import assemble
 from k8sedu.homework.marking.marking import mark
 from tests.homework.proxies.assignments import UNSANDBOXED, cell, notebook, points
 
-IMPORTS = "import copy\nimport numpy as np\nfrom collections import Counter, deque"
+IMPORTS = "import collections, copy\nimport numpy as np\nfrom collections import Counter, deque"
 LEAVES = ("1", "1.0", "True", "0.1 + 0.2", "'a'", "None", "2**70", "b'x'", "{1, 2}", "Counter('a')")
 ARRAYS = ("np.arange(4)", "np.ones((2, 2))", "np.arange(6).reshape(3, 2)")
 NESTS = ("[{}, {}]", "[{}, {}]", "({}, {})", "{{0: {}, 1: {}}}", "deque([{}, {}])", "[{}] * 2")
@@ -129,6 +129,25 @@ SAME = (
     Case("from math import exp as e", "from math import cos as e", "assert e(1) > 2"),
     Case("from statistics import mean", "def mean(x): return 2", "assert mean([1, 3]) == 2"),
     Case(*["def w(): return iter(deque([1, 2]))"] * 2, "assert next(w()) == 1"),
+    Case("listed = [1, 2]", "listed = collections.UserList([1, 2])", "assert listed == [1, 2]"),
+    Case("listed_2 = [1, 2]", "listed_2 = collections.UserList([1])", "assert listed_2 == [1, 2]"),
+    Case("keyed = {1: 2}", "keyed = collections.UserDict({1: 2})", "assert keyed == {1: 2}"),
+    Case(
+        "chain = {1: 2}", "chain = collections.ChainMap({1: 2}, {1: 3})", "assert chain == {1: 2}"
+    ),
+    Case("text = 'ab'", "text = collections.UserString('ab')", "assert text + 'c' == 'abc'"),
+    Case(
+        *["wrapped = collections.UserList([1])"] * 2,
+        "wrapped[0] = 2\nassert wrapped + [3] == [2, 3] and type(wrapped + []) != list",
+    ),
+    Case(
+        *["mapping = collections.UserDict()"] * 2,
+        "from collections.abc import Mapping\nassert isinstance(mapping, Mapping)",
+    ),
+    Case(
+        *["from datetime import UTC as zone"] * 2,
+        "import datetime\nassert zone == datetime.UTC",
+    ),
     Case("import json", "pass", "assert json.loads('1')"),
     Case("import cmath", "import cmath", "assert cmath.isclose(1, 1)"),
     Case("g = list(rows)", "g = rows", "assert g == rows and g is not rows", "rows = [1]"),

@@ -241,23 +241,9 @@ class Server:
         """Return the number of a class. The next reply describes it if it is new."""
         if id(kind) not in self._numbers:
             parents = [self._register_class(parent) for parent in kind.__bases__]
-            special_methods = {
-                name
-                for base in kind.__mro__[:-1]
-                for name, method in vars(base).items()
-                if name.startswith("__") and method is not None
-            }
-            notebook_methods = (
-                vars(base) for base in kind.__mro__ if base.__module__ == "__main__"
-            )
-            special_methods |= {
-                f"own {name}"
-                for methods in notebook_methods
-                for name in special_methods.intersection(methods)
-            }
             names = [str(kind.__module__), kind.__name__, str(kind.__doc__ or "")[:2_000]]
             self._classes.append(
-                [self._register_object(kind), *names, parents, sorted(special_methods)]
+                [self._register_object(kind), *names, parents, list_special_methods(kind)]
             )
         return self._numbers[id(kind)]
 
@@ -450,6 +436,21 @@ def _make_forwarding_method(verb: str) -> Callable[..., Any]:
 
 for _verb in BORROWED:
     setattr(Borrowed, _verb, _make_forwarding_method(_verb))
+
+
+def list_special_methods(kind: type) -> list[str]:
+    """Return the names of a class's special methods, other than those that it has from `object`.
+    One that the notebook itself defines is listed twice: as "__eq__" and as "own __eq__".
+    """
+    names = {
+        name
+        for base in kind.__mro__[:-1]
+        for name, method in vars(base).items()
+        if name.startswith("__") and method is not None
+    }
+    notebook_methods = (vars(base) for base in kind.__mro__ if base.__module__ == "__main__")
+    names |= {f"own {name}" for methods in notebook_methods for name in names.intersection(methods)}
+    return sorted(names)
 
 
 def lines_of(error: BaseException) -> str:

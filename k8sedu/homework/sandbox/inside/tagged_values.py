@@ -13,6 +13,7 @@ from __future__ import annotations
 import math
 import sys
 from binascii import b2a_base64
+from collections import ChainMap, UserDict, UserList, UserString
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
@@ -259,6 +260,11 @@ def data_of(value: Any) -> Any:
             return kind(value)
     if isinstance(value, str):
         return str.__str__(value)
+    # These exist to be subclassed, and a subclass may give `in` and `==` another meaning.
+    if type(value) in (UserDict, UserList, UserString):
+        return data_of(value.data)
+    if type(value) is ChainMap:
+        return dict(value)
     if isinstance(value, type({}.keys()) | type({}.items())):
         return set(value)
     if hasattr(type(value), "__array__"):
