@@ -161,12 +161,18 @@ def troubles_on_a_telephone(folder: Path) -> list[str]:
     """Open each page at 390 px, and return the errors and the pages that are wider."""
     troubles: list[str] = []
     shown = "[...document.querySelectorAll('.k8sedu-film')].every((film) => film.querySelector(':scope > div')?.k8sedu)"
+
+    def note_failure(request: Any) -> None:
+        # A page loads Python in the background, and going to the next page cancels that request.
+        if request.failure != "net::ERR_ABORTED":
+            troubles.append(f"{request.url}: {request.failure}")
+
     with chromium() as browser:
         page = browser.new_page(viewport={"width": 390, "height": 844}, is_mobile=True)
         page.set_default_timeout(PAGE_TIMEOUT_MS)
         page.add_init_script("window.Worker = class { postMessage() {} terminate() {} }")
         page.on("pageerror", lambda error: troubles.append(f"{page.url}: {error}"))
-        page.on("requestfailed", lambda request: troubles.append(request.url))
+        page.on("requestfailed", note_failure)
         for path in sorted(folder.rglob("*.html")):
             page.goto(path.as_uri())
             page.wait_for_function(shown)
