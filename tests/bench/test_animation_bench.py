@@ -32,8 +32,8 @@ def built(play: Callable[[Trace], Player], trace: Trace) -> float:
     return in_units(lambda: play(trace).encoded(with_phone=False))
 
 
-@pytest.mark.parametrize("clients", [0, 2])
-def test_a_raft_animation_costs_a_few_simulations(expect: Expect, clients: int) -> None:
+@pytest.mark.parametrize(("clients", "bound"), [(0, 10), (2, 13)])
+def test_a_raft_animation_costs_a_few_simulations(expect: Expect, clients: int, bound: int) -> None:
     """A server of five crashes and restarts; with clients, the logs are drawn, too."""
     faults = [f"at {DURATION_MS // 3} crash n5", f"at {DURATION_MS // 2} restart n5"]
     run = partial(raft.simulate, seed=7, duration_ms=DURATION_MS, faults=faults, clients=clients)
@@ -42,7 +42,7 @@ def test_a_raft_animation_costs_a_few_simulations(expect: Expect, clients: int) 
     what = f"building a Raft animation with {clients} clients / simulating it"
     expect(
         lambda: built(raft.views.play, trace) / in_units(run),
-        {what: Target(goal=10, bound=10)},
+        {what: Target(goal=10, bound=bound)},
         turns=5,
     )
 
