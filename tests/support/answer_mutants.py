@@ -20,7 +20,10 @@ from k8sedu.homework.assignment.checking import (
 )
 from k8sedu.host.endless_loops import EndlessLoopError, limit_cpu_time
 
-PATIENCE_S = 2.0
+PATIENCE_S = 20.0
+"""The processor time for one check. A correct answer of `write_raft` needs over half a second, and
+several times as much on a busy machine. `_Rounds` ends an endless `while` loop much sooner.
+"""
 MOST_ROUNDS = 100_000
 """How often the `while` loops of an answer may repeat in one check."""
 SWAPS: dict[type, tuple[type, ...]] = {
