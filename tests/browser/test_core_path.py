@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 from support.central import is_language_in_turn, list_editions
 from support.moves import answer_to, miss_in, return_to, solution_code
+from timing.rotation import is_in_sample
 
 from browser.chromium import PATIENCE_MS, Lab, Watched, open_lab
 from browser.visits import LabVisit, PageVisit, Visit
@@ -38,12 +39,14 @@ pytestmark = pytest.mark.needs("chromium")
 HAS_RUN_ALL = """jupyterapp.shell.currentWidget.content.widgets.every((cell) =>
     cell.model.type !== "code" || cell.hasClass("k8sedu-held") || (!cell.hasClass("k8sedu-stale") && cell.model.executionCount))"""
 
-
-def editions(*, turn: int) -> list[Any]:
-    """Return each lesson of the core path in one language; the other `turn` has the other one."""
-    return list_editions(
-        CORE_SUBJECTS, lambda _, place, language: is_language_in_turn(place + turn, language)
-    )
+LAB_EDITIONS = list_editions(
+    CORE_SUBJECTS, lambda _, place, language: is_language_in_turn(place, language)
+)
+PAGE_EDITIONS = list_editions(
+    CORE_SUBJECTS,
+    lambda _, place, language: is_in_sample(place, 3) and not is_language_in_turn(place, language),
+)
+"""A live page repeats the moves of JupyterLab, so CI takes a third of the lessons there."""
 
 
 class Walk:
@@ -210,7 +213,7 @@ def jupyterlab(
         yield lab, page
 
 
-@pytest.mark.parametrize(("name", "language"), editions(turn=0))
+@pytest.mark.parametrize(("name", "language"), LAB_EDITIONS)
 def test_a_student_in_jupyterlab(jupyterlab: tuple[Lab, Any], name: str, language: str) -> None:
     """Each card gives the verdict on the current state, with its picture in view."""
     lab, page = jupyterlab
@@ -241,7 +244,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.mark.needs("npm")
 @pytest.mark.usefixtures("quick_kernels")
-@pytest.mark.parametrize(("name", "language"), editions(turn=1))
+@pytest.mark.parametrize(("name", "language"), PAGE_EDITIONS)
 def test_a_student_on_a_live_page(
     site: Path, watch: Callable[..., Watched], name: str, language: str
 ) -> None:

@@ -31,11 +31,11 @@ STALE = "the stills are out of date; `make notebooks` draws them"
 
 
 def is_run_daily(name: str, place: int, language: str) -> bool:
-    """Return whether CI runs a lesson: a central one in both languages, and every fifth elective
-    in one.
+    """Return whether CI takes a student through a lesson: each central one, and every fifth
+    elective. A central lesson runs in its other language for its deck.
     """
-    is_in_turn = is_in_sample(place, 5) and is_language_in_turn(place, language)
-    return name in CENTRAL_LESSONS or is_in_turn
+    is_chosen = name in CENTRAL_LESSONS or is_in_sample(place, 5)
+    return is_chosen and not is_language_in_turn(place, language)
 
 
 DAILY_RUNS = list_editions(source.names(), is_run_daily)

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 from support.central import CENTRAL_ASSIGNMENTS, list_central_cases
+from support.seeds import seeds
 
 from k8sedu.cli import main
 from k8sedu.homework.assignment import notebook as nb
@@ -39,21 +40,21 @@ def test_every_assignment_has_two_questions_with_a_new_rule(name: str) -> None:
     assert rehearse(variant(name, language="zh")) == rehearse(variant(name)) == []
 
 
+@pytest.mark.parametrize("seed", seeds(3, daily=1))
 @pytest.mark.parametrize(
     "name", list_central_cases(list_built_in_assignments(), CENTRAL_ASSIGNMENTS)
 )
-def test_only_the_new_solution_is_right(name: str) -> None:
+def test_only_the_new_solution_is_right(name: str, seed: int) -> None:
     """In each changed question with checks, the reference solution gets all points, and the public
     one loses some.
     """
-    for seed in ("a", "b", "c") if name != "etcd" else ("a",):
-        assignment = variant(name, seed)
-        original = variants.original_of(assignment)
-        assert original is not None
-        assert list(reference.faults(assignment, range(1))) == []
-        points = list(variants.public_points(assignment, original))
-        assert points
-        assert [question for question, earned, most in points if earned >= most] == []
+    assignment = variant(name, "abc"[seed])
+    original = variants.original_of(assignment)
+    assert original is not None
+    assert list(reference.faults(assignment, range(1))) == []
+    points = list(variants.public_points(assignment, original))
+    assert points
+    assert [question for question, earned, most in points if earned >= most] == []
 
 
 def test_the_seed_chooses_the_words() -> None:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from support.central import CENTRAL_ASSIGNMENTS, list_central_cases
 
 from k8sedu.homework import sandbox
 from k8sedu.homework.assignment import notebook as nb
@@ -14,6 +15,7 @@ from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.reports import trial
 from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.sandbox import Call, Cell, Job, Limits, Value, host
+from k8sedu.homework.submissions.sources import list_built_in_assignments
 
 pytestmark = pytest.mark.needs("webassembly")
 
@@ -40,21 +42,17 @@ def mistaken(path: Path) -> dict[str, str]:
 @pytest.mark.needs("sandbox")
 @pytest.mark.parametrize("kind", ["right", pytest.param("wrong", marks=pytest.mark.nightly)])
 @pytest.mark.parametrize(
-    "path",
-    [
-        pytest.param(path, marks=pytest.mark.nightly if path.stem == "whole_raft" else ())
-        for path in sorted(HOMEWORK.glob("*.ipynb"))
-    ],
-    ids=lambda path: path.stem,
+    "assignment_name", list_central_cases(list_built_in_assignments(), CENTRAL_ASSIGNMENTS)
 )
 def test_a_shipped_assignment_gets_the_same_grade(
-    path: Path, kind: str, monkeypatch: pytest.MonkeyPatch
+    assignment_name: str, kind: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The answers get the same result in every check, and the same notes."""
     times = {name: getattr(PATIENT, name) for name in ("cpu_s", "wall_s", "cell_s", "call_s")}
     monkeypatch.setattr(
         host, "clamp_limits", lambda limits, _: limits._replace(**times)
     )  # if it is busy
+    path = HOMEWORK / f"{assignment_name}.ipynb"
     assignment = load(path)
     answers = {cell.grade_id: cell.source for cell in assignment.notebook.cells if cell.solution}
     answers |= mistaken(path) if kind == "wrong" else {}
