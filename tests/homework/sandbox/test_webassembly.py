@@ -15,11 +15,10 @@ from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.reports import trial
 from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.sandbox import Call, Cell, Job, Limits, Value, host
-from k8sedu.homework.submissions.sources import list_built_in_assignments
+from k8sedu.homework.submissions.sources import find, list_built_in_assignments
 
 pytestmark = pytest.mark.needs("webassembly")
 
-HOMEWORK = Path(__file__).parents[3] / "notebooks" / "homework"
 PATIENT = Limits(cpu_s=100, wall_s=400, cell_s=100, call_s=100)
 
 
@@ -52,7 +51,7 @@ def test_a_shipped_assignment_gets_the_same_grade(
     monkeypatch.setattr(
         host, "clamp_limits", lambda limits, _: limits._replace(**times)
     )  # if it is busy
-    path = HOMEWORK / f"{assignment_name}.ipynb"
+    path = find(assignment_name)
     assignment = load(path)
     answers = {cell.grade_id: cell.source for cell in assignment.notebook.cells if cell.solution}
     answers |= mistaken(path) if kind == "wrong" else {}
