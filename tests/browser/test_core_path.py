@@ -44,9 +44,11 @@ LAB_EDITIONS = list_editions(
 )
 PAGE_EDITIONS = list_editions(
     CORE_SUBJECTS,
-    lambda _, place, language: is_in_sample(place, 3) and not is_language_in_turn(place, language),
+    lambda _, place, language: (
+        is_in_sample(place, len(CORE_SUBJECTS)) and not is_language_in_turn(place, language)
+    ),
 )
-"""A live page repeats the moves of JupyterLab, so CI takes a third of the lessons there."""
+"""A live page repeats the moves of JupyterLab, so CI takes only one lesson there."""
 
 
 class Walk:

@@ -48,17 +48,11 @@ MARKS = {
     "0.7.0/programs/07_four_classes.py": pytest.mark.needs("sandbox"),
     "0.8.0/programs/03_term.py": pytest.mark.needs("sandbox"),
     "0.8.0/programs/04_collected.py": pytest.mark.needs("sandbox"),
-    "0.8.0/programs/05_part.py": (pytest.mark.needs("sandbox"), pytest.mark.nightly),
-    # Program 07 repeats the same actions in the usual run.
-    "0.8.0/programs/06_lab_controls.py": pytest.mark.nightly,
-    "0.8.0/programs/08_recipes.py": pytest.mark.nightly,
+    "0.8.0/programs/05_part.py": pytest.mark.needs("sandbox"),
     "0.8.0/programs/18_classes.py": pytest.mark.needs("sandbox"),
-    "0.9.0/programs/06_solved_cluster_puzzles.py": pytest.mark.nightly,
-    # Program 08 repeats the same actions in the usual run.
-    "0.9.0/programs/07_lab_controls.py": pytest.mark.nightly,
     "0.9.0/programs/12_graded_labs.py": pytest.mark.needs("sandbox"),
     "0.9.0/programs/13_refused_files.py": pytest.mark.needs("sandbox"),
-    "0.9.0/programs/14_shipped_labs.py": (pytest.mark.needs("sandbox"), pytest.mark.nightly),
+    "0.9.0/programs/14_shipped_labs.py": pytest.mark.needs("sandbox"),
 }
 """A stored file → what its tests need."""
 

@@ -31,10 +31,10 @@ STALE = "the stills are out of date; `make notebooks` draws them"
 
 
 def is_run_daily(name: str, place: int, language: str) -> bool:
-    """Return whether CI takes a student through a lesson: each central one, and every fifth
+    """Return whether CI takes a student through a lesson: each central one, and every ninth
     elective. A central lesson runs in its other language for its deck.
     """
-    is_chosen = name in CENTRAL_LESSONS or is_in_sample(place, 5)
+    is_chosen = name in CENTRAL_LESSONS or is_in_sample(place, 9)
     return is_chosen and not is_language_in_turn(place, language)
 
 

@@ -127,6 +127,15 @@ def test_a_sample_has_every_third_slow_case(tmp_path: Path) -> None:
     assert selected == ["test_slow[1]", "test_slow[4]", *(f"test_fast[{n}]" for n in range(5))]
 
 
+def test_a_line_can_sample_some_cases_of_a_function(tmp_path: Path) -> None:
+    """The cases that the line does not name all stay."""
+    suite = FIVE_CASES.replace("range(5)", '["a", "b", "old/a", "old/b", "old/c"]')
+    lists = {"slow": "tests/test_suite.py", "sampled": "tests/test_suite.py::test_slow[old/"}
+    selected = collect_with_lists(tmp_path, suite, "not nightly", sample=1, **lists)
+    slow_cases = [case for case in selected if case.startswith("test_slow")]
+    assert slow_cases == ["test_slow[a]", "test_slow[b]", "test_slow[old/b]"]
+
+
 def test_only_seeds_are_sampled_and_they_rotate(tmp_path: Path) -> None:
     """Each lab runs with a third of its seeds, and three commits cover all of them."""
     samples = [
@@ -167,8 +176,8 @@ def test_make_test_covers_each_subject_and_use(name: str) -> None:
 
 def test_every_listed_test_exists() -> None:
     """A renamed test must not change its tier unnoticed; give its line the new name, too."""
-    folders = {line for line in (*SAMPLED, *NIGHTLY) if line.endswith("/")}
-    assert all((ROOT / folder).is_dir() for folder in folders)
+    folders = {line for line in (*SAMPLED, *NIGHTLY) if line.endswith("/") and "::" not in line}
+    assert [folder for folder in folders if not (ROOT / folder).is_dir()] == []
     for line in {*SLOW, *NIGHTLY, *FAST, *SAMPLED} - folders:
         file, *names = line.partition("[")[0].split("::")
         text = (ROOT / file).read_text(encoding="utf-8")

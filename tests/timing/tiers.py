@@ -75,16 +75,14 @@ def _belongs_to_make_slow(item: pytest.Item) -> bool:
 
 def _group_repetitions(cases: list[pytest.Function]) -> Iterable[list[pytest.Function]]:
     """Return the groups of cases that only repeat each other: those that differ in nothing but
-    their seed, or all cases of a function in sampled.txt.
+    their seed, and those that sampled.txt lists.
     """
-    if cases and cases[0].nodeid.startswith(SAMPLED):
-        return [cases]
-    groups = defaultdict(list)
+    groups: dict[object, list[pytest.Function]] = defaultdict(list)
     for case in cases:
         parameters = getattr(getattr(case, "callspec", None), "params", {})
         # Parameters need not be hashable, and the cases of a product share their objects.
         subject = tuple(id(value) for name, value in parameters.items() if name != "seed")
-        groups[subject].append(case)
+        groups["listed" if case.nodeid.startswith(SAMPLED) else subject].append(case)
     return groups.values()
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner, Result
+from support.central import CENTRAL_ASSIGNMENTS, list_central_cases
 
 from k8sedu.cli import main
 from k8sedu.homework.assignment.assignment import AssignmentError, load
@@ -114,7 +115,9 @@ def tried(name: str, hand_in: Sequence[trial.Student]) -> list[trial.TrialFindin
     return list(trial.faults(load(find(name)), beliefs_of(name), hand_in, workers=1))
 
 
-@pytest.mark.parametrize("name", list_built_in_assignments())
+@pytest.mark.parametrize(
+    "name", list_central_cases(list_built_in_assignments(), CENTRAL_ASSIGNMENTS)
+)
 def test_a_sample_of_answers_gets_the_same_verdicts(name: str) -> None:
     """Two students with the same misconceptions lose points in the same questions."""
     first = next(one.beliefs for one in trial.students(beliefs_of(name), [1]) if one.beliefs)
@@ -122,7 +125,9 @@ def test_a_sample_of_answers_gets_the_same_verdicts(name: str) -> None:
     assert trial.summarize_findings(tried(name, hand_in)) == []
 
 
-@pytest.mark.parametrize("name", list_built_in_assignments())
+@pytest.mark.parametrize(
+    "name", list_central_cases(list_built_in_assignments(), CENTRAL_ASSIGNMENTS)
+)
 def test_the_alternatives_earn_all_points(name: str) -> None:
     """The answers that an assignment lists as right are right."""
     right = {key: belief for key, belief in beliefs_of(name).items() if not belief[1]}

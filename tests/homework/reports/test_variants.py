@@ -28,7 +28,9 @@ def variant(name: str, seed: str = "a", language: str = "en") -> Assignment:
     return assemble(nb.parse(nb.to_text(made.data).encode(), name="mine.ipynb"))
 
 
-@pytest.mark.parametrize("name", list_built_in_assignments())
+@pytest.mark.parametrize(
+    "name", list_central_cases(list_built_in_assignments(), CENTRAL_ASSIGNMENTS)
+)
 def test_every_assignment_has_two_questions_with_a_new_rule(name: str) -> None:
     """The same questions change in both languages, and their checks still work."""
     english, chinese = (
