@@ -69,7 +69,7 @@ if TYPE_CHECKING:
 
     service = _proxy
 
-__version__ = "0.9.0"
+__version__ = "0.10.0"
 
 install()
 attach(__name__, "__version__")
