@@ -11,8 +11,6 @@ pyproject.toml, pictures and links lead there. Without one, pictures and the tab
 out, and other links become their text. Hatchling calls this whenever it builds or installs.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import re

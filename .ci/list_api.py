@@ -6,8 +6,6 @@ Each FOLDER holds the unpacked Python client of one release
 document. All releases from 1.22 on are needed, since the list says when a field came and went.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

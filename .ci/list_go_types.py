@@ -8,8 +8,6 @@ types and tags of all fields. Here they are followed from every kind that the AP
 Source: Go 1.25, internal/abi/type.go.
 """
 
-from __future__ import annotations
-
 import re
 import struct
 import sys

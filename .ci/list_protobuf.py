@@ -5,8 +5,6 @@ PROGRAM is a kubectl of the releases 1.22 to 1.34, which carries the description
 with it. The package `protobuf` reads them.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 import zlib
@@ -53,7 +51,7 @@ def descriptions(program: bytes) -> Iterator[FileDescriptorProto]:
                 program[found.start() : found.start() + MOST_BYTES]
             )
             description = FileDescriptorProto.FromString(data)
-        except (zlib.error, DecodeError):  # other packed data
+        except zlib.error, DecodeError:  # other packed data
             continue
         yield description
 

@@ -4,8 +4,6 @@ Run this script with the Python that has the wheel, on any operating system. It 
 folder, and takes only the README and a tutorial from the checkout.
 """
 
-from __future__ import annotations
-
 import csv
 import doctest
 import json

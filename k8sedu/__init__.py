@@ -29,8 +29,6 @@ Importing the package does not load any third-party module. Each subpackage load
 small script starts fast.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -1,7 +1,5 @@
 """The command line: `python -m k8sedu` and the script `k8sedu` start here."""
 
-from __future__ import annotations
-
 import os
 import sys
 

@@ -5,8 +5,6 @@ keep its answers. It asks `defaults.has(correction)` at the one branch where the
 `k8sedu.defaults` says which release a run follows.
 """
 
-from __future__ import annotations
-
 from enum import Enum, unique
 
 _IN_0_8 = (0, 8)

@@ -12,8 +12,6 @@ it runs with the defaults that it shipped with. A model reads the defaults once,
 and a run stores what it has read. A later change therefore affects neither a run nor its forks.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager

@@ -8,8 +8,6 @@ Each module defines its own errors. They also inherit the matching built-in clas
 `LookupError`, …), so code that does not know k8sedu can catch them.
 """
 
-from __future__ import annotations
-
 import sys
 import warnings
 from collections.abc import Iterable, Iterator

@@ -13,8 +13,6 @@ Left out: message catalogues. A pair next to the code that uses it is easy to re
 correct.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager

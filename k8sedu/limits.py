@@ -11,8 +11,6 @@ Left out: limits that belong to a model, such as the nine members of an etcd clu
 checks those with its other settings.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Mapping

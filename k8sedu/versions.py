@@ -3,8 +3,6 @@
 Left out: the versions of programs that are not Python packages, which `k8sedu doctor` finds.
 """
 
-from __future__ import annotations
-
 import platform
 from importlib import metadata
 

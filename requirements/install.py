@@ -8,8 +8,6 @@ With `--newest` they are the newest that pyproject.toml admits and the package i
 fails, one sentence says why, and all that pip said is kept in a file.
 """
 
-from __future__ import annotations
-
 import os
 import platform
 import re

@@ -12,8 +12,6 @@ are locked already stay, unless `make lock LOCK_FLAGS=--upgrade` asks for newer 
   nbgrader
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -9,8 +9,6 @@ reads the files that it finds there, or else the project's own. Data that may no
 project (cluster traces without a license) is found only there; without it, its tests are skipped.
 """
 
-from __future__ import annotations
-
 import gc
 import linecache
 import os

@@ -6,13 +6,12 @@ reStructuredText. Each name is a plain section. Sphinx's own directives for func
 what a type such as `Step` links to, and several systems have a class of that name.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re
 import sys
 import textwrap
+from annotationlib import Format
 from collections import deque
 from collections.abc import Iterator
 from functools import cache, cached_property
@@ -267,7 +266,7 @@ def _call(name: str, value: Any, width: int = WIDTH) -> str:
             f"class {name.rpartition('.')[2]}({', '.join(one.__name__ for one in value.__bases__)})"
         )
     try:
-        signature = inspect.signature(value)
+        signature = inspect.signature(value, annotation_format=Format.STRING)
     except ValueError:  # a subclass of a built-in type has none
         return f"{name}(...)"
     parameters = list(_parameters(signature))

@@ -1,7 +1,5 @@
 """The reference of the command line, from the same values as `--help`."""
 
-from __future__ import annotations
-
 import inspect
 import textwrap
 from collections.abc import Iterator

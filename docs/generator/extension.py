@@ -1,7 +1,5 @@
 """What Sphinx calls: it inserts the generated text, and brings linked files into the site."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The reference of faults and scenario lines, from the values that parse them."""
 
-from __future__ import annotations
-
 import inspect
 import json
 import pkgutil

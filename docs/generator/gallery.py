@@ -5,8 +5,6 @@ shown at its last step, unless a comment above the lines chooses another: `<!-- 
 step 5, and `<!-- still: place web/0 -->` is the last step of that kind; the actor is optional.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Callable, Iterable

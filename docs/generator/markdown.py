@@ -1,7 +1,5 @@
 """Tables, anchors and docstrings as Markdown."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """The settings, views, tables and graphs of the six subjects' models, read from the code."""
 
-from __future__ import annotations
-
 import inspect
 import json
 import re

@@ -6,8 +6,6 @@ All links are relative, so the folder works below any path. Only the sitemap and
 picture of the course need the address.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tempfile

@@ -6,8 +6,6 @@ A browser clicks through the lesson's live page, so the recording is not one of 
 `figures/`. Building the pages takes several minutes.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from io import BytesIO

@@ -1,7 +1,5 @@
 """Pages at the addresses that the site had up to 0.5.0, so that a course's links keep working."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from sphinx.application import Sphinx

@@ -1,7 +1,5 @@
 """The generated lists that are stored in the reference and the gallery: `make reference`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

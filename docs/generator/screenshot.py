@@ -5,8 +5,6 @@
 Only a browser can draw a deck, so this picture is not one of the reproducible `figures/`.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from k8sedu.markup.browser import chromium, create_browser_folder

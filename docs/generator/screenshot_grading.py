@@ -3,8 +3,6 @@
 They need a browser and poppler, so they are not among the reproducible `figures/`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

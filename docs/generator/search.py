@@ -1,7 +1,5 @@
 """What the search finds by name: the API, faults, kinds of steps, and options."""
 
-from __future__ import annotations
-
 import inspect
 import re
 

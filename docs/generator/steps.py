@@ -1,7 +1,5 @@
 """The reference of the kinds of steps, with the fields and a caption of each from sample runs."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Callable, Iterator
 from contextlib import suppress

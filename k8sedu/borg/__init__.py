@@ -17,8 +17,6 @@ Read in this order:
     borg.views.play(trace)
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

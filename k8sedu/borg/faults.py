@@ -3,8 +3,6 @@
 To add a line, declare it here. If its effect records no step, the run gets one of that name.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

@@ -5,8 +5,6 @@ The experiments are simulations (`borg.sim.experiments`). Their results are plai
 tables and files.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import Any, NamedTuple

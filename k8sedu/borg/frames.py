@@ -1,7 +1,5 @@
 """The fields in the frames of Borg's runs; `sim.frames` builds these frames."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Annotated, Any, NotRequired, Protocol, TypedDict, cast
 

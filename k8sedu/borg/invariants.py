@@ -7,8 +7,6 @@ single decision, others a whole cell.
 Source: Verma et al., EuroSys 2015, sections 2.3, 2.5, 3.2 and 5.5.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 import numpy as np

@@ -7,8 +7,6 @@ A line keeps its settings as the user wrote them, and the functions here turn th
 (3, 1000, 10000)
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

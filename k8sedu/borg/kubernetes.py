@@ -13,8 +13,6 @@ Kubernetes", ACM Queue 2016.
 Left out: Omega.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.language import Words

@@ -1,7 +1,5 @@
 """What a puzzle can measure in a run of Borg; see `k8sedu.puzzles`."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from functools import partial

@@ -1,7 +1,5 @@
 """The messages of a Borg run as values; `sim.message_log` lists them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

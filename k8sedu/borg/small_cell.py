@@ -8,8 +8,6 @@ little memory, two victims, one victim.
 (['m1', 'm2', 'm3', 'm4', 'm5'], 'web')
 """
 
-from __future__ import annotations
-
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Job, Machine, Workload
 from k8sedu.workload.resources import GIB, Resources

@@ -22,8 +22,6 @@ has about 70 % of the CPU; half of the machines run 9 or more tasks); Tirmazi et
 (a few jobs use nearly everything). The distributions are our assumptions.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 

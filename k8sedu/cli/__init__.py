@@ -10,8 +10,6 @@ an argument or option is not valid. k8sedu prints an error as one sentence on st
 without a traceback, because the mistake is not in Python code.
 """
 
-from __future__ import annotations
-
 import importlib
 import os
 import sys

@@ -3,8 +3,6 @@
 The commands print a table, or write JSON with the assumptions behind the numbers, or draw a chart.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from concurrent.futures import Executor
 from contextlib import contextmanager
@@ -14,7 +12,6 @@ import click
 
 from k8sedu.cli import interruptible, output
 from k8sedu.cli.options import (
-    CommandT,
     Numbers,
     chart_option,
     combine_options,
@@ -38,7 +35,9 @@ def experiment() -> None:
     """Repeat the measurements of the Borg paper on a synthetic cell."""
 
 
-def _add_shared_options(*extra_options: Callable[..., Any]) -> Callable[[CommandT], CommandT]:
+def _add_shared_options[CommandT: Callable[..., Any]](
+    *extra_options: Callable[..., Any],
+) -> Callable[[CommandT], CommandT]:
     """Add the options that all experiments share."""
     return combine_options(
         *extra_options,

@@ -6,8 +6,6 @@ feature that needs it is unavailable. The command changes nothing and uses no ne
 homework sandbox, it checks that the sandbox really runs, not only that it is installed.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import platform

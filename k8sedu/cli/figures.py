@@ -4,8 +4,6 @@ The figures in `figures/` are generated, never drawn by hand. The same source gi
 so the tests use `--check` to find figures that no longer match the code.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`k8sedu follow FILE…`: run manifests, print the verdict, and show the journey of one Pod."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -4,8 +4,6 @@ The lessons are copied to `k8sedu-notebooks` in the current folder, also in a ch
 student has changed there are never overwritten.
 """
 
-from __future__ import annotations
-
 import importlib.util
 import os
 import subprocess

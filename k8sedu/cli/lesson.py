@@ -1,7 +1,5 @@
 """`k8sedu lesson SOURCE`: build the notebooks of a lecturer's own lesson."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

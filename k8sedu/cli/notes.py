@@ -2,8 +2,6 @@
 or corrects it.
 """
 
-from __future__ import annotations
-
 import click
 
 from k8sedu.cli.options import language_option

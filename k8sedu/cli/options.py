@@ -4,11 +4,9 @@ help text everywhere.
 Whatever differs between the commands, usually the help text, is a parameter of these functions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -21,7 +19,6 @@ if TYPE_CHECKING:
 else:
     NumbersType = click.ParamType  # generic since click 8.4; older versions work, too
 
-CommandT = TypeVar("CommandT", bound=Callable[..., Any])
 INPUT_FILE = click.Path(path_type=Path, exists=True, dir_okay=False)
 OUTPUT_FILE = click.Path(path_type=Path, dir_okay=False)
 OUTPUT_FOLDER = click.Path(path_type=Path, file_okay=False)
@@ -85,7 +82,9 @@ def address(example: str) -> Callable[[click.Context, click.Parameter, str], tup
     return read
 
 
-def combine_options(*options: Callable[..., Any]) -> Callable[[CommandT], CommandT]:
+def combine_options[CommandT: Callable[..., Any]](
+    *options: Callable[..., Any],
+) -> Callable[[CommandT], CommandT]:
     """Combine several options into one decorator. The help lists them in this order."""
 
     def decorate(function: CommandT) -> CommandT:
@@ -99,7 +98,7 @@ def combine_options(*options: Callable[..., Any]) -> Callable[[CommandT], Comman
 # -- output options --------------------------------------------------------------------------------
 
 
-def output_option(
+def output_option[CommandT: Callable[..., Any]](
     kind: click.Path, text: str, *, default: str | None = None
 ) -> Callable[[CommandT], CommandT]:
     """Add `--output` and `--force`. `kind` is `OUTPUT_FILE`, `OUTPUT_FOLDER` or another path type.
@@ -111,7 +110,9 @@ def output_option(
     return combine_options(option, guard_outputs)
 
 
-def json_flag(text: str = "Print the result as JSON.") -> Callable[[CommandT], CommandT]:
+def json_flag[CommandT: Callable[..., Any]](
+    text: str = "Print the result as JSON.",
+) -> Callable[[CommandT], CommandT]:
     """Add `--json` without a value: the command prints JSON instead of text."""
     return click.option("--json", "as_json", is_flag=True, help=text)
 
@@ -135,7 +136,9 @@ chart_option = file_option(
 no_open_option = click.option("--no-open", is_flag=True, help="Do not open a browser.")
 
 
-def language_option(text: str, *, default: str | None = None) -> Callable[[CommandT], CommandT]:
+def language_option[CommandT: Callable[..., Any]](
+    text: str, *, default: str | None = None
+) -> Callable[[CommandT], CommandT]:
     """Add `--language`, with the languages of the course."""
     return click.option(
         "--language",
@@ -146,7 +149,9 @@ def language_option(text: str, *, default: str | None = None) -> Callable[[Comma
     )
 
 
-def theme_option(text: str, *themes: str) -> Callable[[CommandT], CommandT]:
+def theme_option[CommandT: Callable[..., Any]](
+    text: str, *themes: str
+) -> Callable[[CommandT], CommandT]:
     """Add `--theme`; the first theme is the default."""
     return click.option(
         "--theme", type=click.Choice(themes), default=themes[0], show_default=True, help=text
@@ -202,14 +207,16 @@ workers_option = click.option(
 )
 
 
-def trials_option(text: str, *, default: int) -> Callable[[CommandT], CommandT]:
+def trials_option[CommandT: Callable[..., Any]](
+    text: str, *, default: int
+) -> Callable[[CommandT], CommandT]:
     """Add `--trials` to an experiment."""
     return click.option(
         "--trials", type=click.IntRange(min=1), default=default, show_default=True, help=text
     )
 
 
-def listen_option(
+def listen_option[CommandT: Callable[..., Any]](
     default: str,
     text: str = "Address to listen on; port 0 picks a free port.",
     *,
@@ -239,7 +246,9 @@ folder beside it.
 """
 
 
-def students_option(text: str = "The class list.") -> Callable[[CommandT], CommandT]:
+def students_option[CommandT: Callable[..., Any]](
+    text: str = "The class list.",
+) -> Callable[[CommandT], CommandT]:
     """Add `--students`, a class list, and `--encoding` for all tables that the command reads."""
     encoding = click.option(
         "--encoding",
@@ -266,7 +275,7 @@ groups_option = click.option(
 )
 
 
-def secret_option(
+def secret_option[CommandT: Callable[..., Any]](
     text: str = "File with the course's secret key.",
 ) -> Callable[[CommandT], CommandT]:
     """Add `--secret`, the course's key."""
@@ -275,7 +284,7 @@ def secret_option(
     )
 
 
-def zone_option(text: str) -> Callable[[CommandT], CommandT]:
+def zone_option[CommandT: Callable[..., Any]](text: str) -> Callable[[CommandT], CommandT]:
     """Add `--zone`; `text` says which time zone is the default."""
     return click.option(
         "--zone",

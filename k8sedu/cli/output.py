@@ -8,8 +8,6 @@ A command that writes has the decorator `guard_outputs` and calls `claim` for ea
 before the long work starts; `k8sedu/outputs/claims.py` decides whether the file may be replaced.
 """
 
-from __future__ import annotations
-
 import functools
 import json
 import os
@@ -17,7 +15,7 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, redirect_stdout
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import click
 
@@ -31,7 +29,6 @@ if TYPE_CHECKING:
     from k8sedu.outputs.claims import Outputs
     from k8sedu.outputs.kinds import Kind
 
-CommandT = TypeVar("CommandT", bound=Callable[..., Any])
 OUTPUTS = "k8sedu.outputs"
 FORCE = "k8sedu.force"
 """The keys under which a running command keeps its `Outputs` and `--force` in `context.meta`."""
@@ -48,7 +45,7 @@ class OutputOption(click.Option):
         return super().type_cast_value(ctx, value)
 
 
-def guard_outputs(function: CommandT) -> CommandT:
+def guard_outputs[CommandT: Callable[..., Any]](function: CommandT) -> CommandT:
     """Add `--force` to a command, and let it `claim` files while it runs."""
     if getattr(function, "is_guarded", False):
         return function
@@ -114,7 +111,9 @@ def _list_input_paths(context: click.Context) -> Iterator[Path]:
             yield from (Path(path) for path in values if path is not None)
 
 
-def file_option(flag: str, name: str, kind: str, **settings: Any) -> Callable[[CommandT], CommandT]:
+def file_option[CommandT: Callable[..., Any]](
+    flag: str, name: str, kind: str, **settings: Any
+) -> Callable[[CommandT], CommandT]:
     """Add an option for a file that is claimed before the command starts. `kind` is a name in
     `k8sedu.outputs.kinds`, which is loaded only when the command runs.
     """

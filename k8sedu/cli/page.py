@@ -2,8 +2,6 @@
 page needs no network and no Python.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, cast
 

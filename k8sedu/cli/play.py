@@ -7,8 +7,6 @@ lecture room.
 if the user has named no object. Only `follow` sets `options["format"]`, the version of its JSON.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 import webbrowser

@@ -1,7 +1,5 @@
 """`k8sedu practice`: solve problems of a cluster with kubectl."""
 
-from __future__ import annotations
-
 import time
 
 import click

@@ -2,15 +2,10 @@
 the count.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager
-from typing import TypeVar
 
 from k8sedu.host.progress import counting
-
-ItemT = TypeVar("ItemT")
 
 
 def progress(total: int, unit: str) -> AbstractContextManager[Callable[[], object]]:
@@ -18,7 +13,7 @@ def progress(total: int, unit: str) -> AbstractContextManager[Callable[[], objec
     return counting("Working", total, f"{unit}s")
 
 
-def iterate_with_progress(items: Iterable[ItemT], total: int, unit: str) -> Iterator[ItemT]:
+def iterate_with_progress[ItemT](items: Iterable[ItemT], total: int, unit: str) -> Iterator[ItemT]:
     """Yield the items, and show how many are complete."""
     with progress(total, unit) as update:
         for item in items:

@@ -7,8 +7,6 @@ A *generator* is a version of the algorithm that draws variants from a seed. The
 `SEED`, or `SEED --generator N` if the seed's length does not imply the generator.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from pathlib import Path

@@ -4,8 +4,6 @@ is in a module of its own.
 The experiments print a table, or write JSON in the format of the papers' digitized curves.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 
@@ -13,7 +11,6 @@ import click
 
 from k8sedu.cli import interruptible, output
 from k8sedu.cli.options import (
-    CommandT,
     Numbers,
     combine_options,
     json_file_option,
@@ -38,7 +35,7 @@ def experiment() -> None:
     """Repeat the measurements of the Raft paper and thesis."""
 
 
-def _run_options(*, trials: int) -> Callable[[CommandT], CommandT]:
+def _run_options[CommandT: Callable[..., Any]](*, trials: int) -> Callable[[CommandT], CommandT]:
     """Add the options that all experiments share."""
     return combine_options(
         trials_option("Number of elections per curve.", default=trials),

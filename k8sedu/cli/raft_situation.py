@@ -3,8 +3,6 @@
 Everything is checked and claimed before the first file is written.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path
@@ -16,7 +14,6 @@ import click
 from k8sedu.cli import InputFile
 from k8sedu.cli.options import (
     OUTPUT_FILE,
-    CommandT,
     language_option,
     output_option,
     seed_option,
@@ -33,7 +30,9 @@ AFTER_MS = 600
 PICTURES = (".svg", ".png", ".pdf", ".pptx")
 
 
-def _add_file_option(flag: str, text: str) -> Callable[[CommandT], CommandT]:
+def _add_file_option[CommandT: Callable[..., Any]](
+    flag: str, text: str
+) -> Callable[[CommandT], CommandT]:
     return click.option(flag, cls=OutputOption, type=OUTPUT_FILE, help=text)
 
 

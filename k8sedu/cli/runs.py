@@ -16,8 +16,6 @@ Left out: traces of real clusters. A film of thousands of machines would be unre
 such traces, use `k8sedu schedule`.
 """
 
-from __future__ import annotations
-
 import importlib
 import re
 import warnings

@@ -5,8 +5,6 @@ Invalid rows of a trace are reported on standard error with file, line and colum
 without them, but the exit code is 1.
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Any

@@ -2,8 +2,6 @@
 USB stick or any web server.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from pathlib import Path

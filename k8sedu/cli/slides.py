@@ -5,8 +5,6 @@ For a built-in deck, give its name instead of a file: `k8sedu slides raft`. If a
 it is split or scaled; with `--strict`, the command names it and exits with 1.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from contextlib import suppress

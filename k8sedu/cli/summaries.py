@@ -4,8 +4,6 @@ They are kept here so that a list of commands imports none of them. Tests compar
 the commands, and parse each example.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

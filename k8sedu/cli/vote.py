@@ -2,8 +2,6 @@
 projector.
 """
 
-from __future__ import annotations
-
 import webbrowser
 from typing import TYPE_CHECKING
 

@@ -8,8 +8,6 @@ Read in this order:
 `managers.compare` runs one workload under every cluster manager.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

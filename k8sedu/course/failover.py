@@ -13,10 +13,8 @@ Source: Lamport 2001, "Paxos Made Simple", section 3; Howard and Mortier 2020, "
 Left out: a state machine, and holes in the log, because every message carries the whole log.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu import protocol
 from k8sedu.course import reference_raft
@@ -30,7 +28,7 @@ from k8sedu.raft.whole import rules, stages
 from k8sedu.raft.whole.client import Client, Request
 from k8sedu.trace import Trace
 
-Entry: TypeAlias = tuple[int, tuple[Any, ...]]
+type Entry = tuple[int, tuple[Any, ...]]
 """The ballot in which a command was accepted, and the command."""
 
 REQUESTS = {"c1": [("x", "+=", 1)]}

@@ -6,8 +6,6 @@ glossary. `make notebooks` writes the links and the glossary in both languages.
 Left out: terms in code, headings, longer terms, and the texts of questions and tasks.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from functools import cache

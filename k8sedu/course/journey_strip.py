@@ -4,8 +4,6 @@ The strip is an image in the lesson's first cell, so it needs neither a kernel n
 image cannot always learn the page's theme, so each box has a background of its own.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from typing import NamedTuple

@@ -2,8 +2,6 @@
 cells again for pages and decks.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import replace

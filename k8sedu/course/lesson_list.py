@@ -7,8 +7,6 @@ All notebooks are in one folder, because they share the reader's progress and th
 is a range of consecutive numbers.
 """
 
-from __future__ import annotations
-
 from importlib.resources import files
 from os import PathLike
 from pathlib import Path, PurePath

@@ -1,7 +1,5 @@
 """Functions for lessons: the language, steps, questions, tasks and predictions."""
 
-from __future__ import annotations
-
 import logging
 import warnings
 from collections.abc import Callable, Mapping, Sequence

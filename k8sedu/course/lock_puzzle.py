@@ -5,8 +5,6 @@ The client that creates `/lock` is its *holder*. If its lease expires during a p
 or the name of a reply on the task's card; False selects the reply without a name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -16,8 +16,6 @@ has them. Only Kubernetes detects failed nodes sooner, because with its defaults
 before it reacts.
 """
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import Executor

@@ -4,8 +4,6 @@ Both are written into the lesson's texts. A card therefore looks the same in a w
 on a slide, none of which can read the lesson's folder.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

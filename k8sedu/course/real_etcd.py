@@ -1,7 +1,5 @@
 """Charts that set a recording of a real etcd beside the model. See `k8sedu.etcd.specimens`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from statistics import mean
 

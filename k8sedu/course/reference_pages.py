@@ -4,8 +4,6 @@ A page has one source in `sources/reference/`, in the format of a lesson but wit
 notebooks are in the lessons' folder, so the same links work in a checkout and in a student's copy.
 """
 
-from __future__ import annotations
-
 from html import escape
 
 from k8sedu.course import source

@@ -12,16 +12,12 @@ Source: Ongaro and Ousterhout 2014, Figure 2 and section 8.
 Left out: snapshots and membership changes.
 """
 
-from __future__ import annotations
-
-from typing import TypeAlias
-
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.wording import Caption
 
-Command: TypeAlias = tuple[str, int, str, str, int]
+type Command = tuple[str, int, str, str, int]
 """A request: the client and the number, which identify a retry, then the key, verb and value."""
-Entry: TypeAlias = tuple[int, Command | None]
+type Entry = tuple[int, Command | None]
 """The term in which a leader received a command, and the command. A search copies plain tuples
 several times faster than objects.
 """

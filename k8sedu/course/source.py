@@ -13,8 +13,6 @@ authors, and `<!-- slide: ... -->` for the deck only. The course's own sources a
 docs/guides/lesson-writing.md has an example.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping

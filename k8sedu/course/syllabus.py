@@ -11,8 +11,6 @@ last lesson that it needs.
 Left out: dates.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container
 from typing import NamedTuple
 

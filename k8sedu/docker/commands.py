@@ -18,8 +18,6 @@ Left out: all other options. A container without `--name` gets the name of its i
 generate a random name.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Callable, Mapping

@@ -12,8 +12,6 @@ Left out: the chains DOCKER-ISOLATION and DOCKER-USER, which separate several br
 that docker-proxy holds on the host.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.docker.host import BRIDGE, Host

@@ -15,8 +15,6 @@ Left out: user-defined networks with their names, `--link`, `--net=host`; the co
 creates but does not start if a port is taken; here, such a `run` creates nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
 from typing import NamedTuple

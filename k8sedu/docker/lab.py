@@ -11,8 +11,6 @@ You can also do this from a notebook cell:
 Below the picture, you can type a command or select its parts from menus.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any

@@ -9,8 +9,6 @@ Docker Engine's own.
 Left out: ranges (`-p 8000-8010:80`), SCTP, and IPv6.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

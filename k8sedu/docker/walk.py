@@ -10,8 +10,6 @@ POSTROUTING.
 Left out: ARP, MTU, and loss.
 """
 
-from __future__ import annotations
-
 from ipaddress import IPv4Address
 from typing import NamedTuple
 

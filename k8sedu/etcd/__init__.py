@@ -19,8 +19,6 @@ The names below are loaded on first use, which keeps `import k8sedu.etcd` fast.
 2
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -11,8 +11,6 @@ Source: etcd 3.5, tests/robustness (validation of watch and of serialized histor
 "API guarantees".
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 

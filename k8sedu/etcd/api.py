@@ -11,11 +11,9 @@ Source: etcd 3.5, api/etcdserverpb/rpc.proto, api/mvccpb/kv.proto.
 Left out: authentication, membership, alarms, defragmentation.
 """
 
-from __future__ import annotations
+from typing import Literal, NamedTuple
 
-from typing import Literal, NamedTuple, TypeAlias
-
-Text: TypeAlias = bytes | str
+type Text = bytes | str
 """A key or a value in a request; strings are encoded as UTF-8."""
 
 NO_END = b"\0"
@@ -23,12 +21,12 @@ NO_END = b"\0"
 range contains all keys.
 """
 
-Comparison: TypeAlias = Literal["EQUAL", "GREATER", "LESS", "NOT_EQUAL"]
-CompareTarget: TypeAlias = Literal["VERSION", "CREATE", "MOD", "VALUE", "LEASE"]
-SortOrder: TypeAlias = Literal["NONE", "ASCEND", "DESCEND"]
-SortTarget: TypeAlias = Literal["KEY", "VERSION", "CREATE", "MOD", "VALUE"]
-EventType: TypeAlias = Literal["PUT", "DELETE"]
-FilterType: TypeAlias = Literal["NOPUT", "NODELETE"]
+type Comparison = Literal["EQUAL", "GREATER", "LESS", "NOT_EQUAL"]
+type CompareTarget = Literal["VERSION", "CREATE", "MOD", "VALUE", "LEASE"]
+type SortOrder = Literal["NONE", "ASCEND", "DESCEND"]
+type SortTarget = Literal["KEY", "VERSION", "CREATE", "MOD", "VALUE"]
+type EventType = Literal["PUT", "DELETE"]
+type FilterType = Literal["NOPUT", "NODELETE"]
 
 
 def to_bytes(text: Text) -> bytes:
@@ -161,7 +159,7 @@ class TxnRequest(NamedTuple):
     failure: tuple[RequestOp, ...] = ()
 
 
-RequestOp: TypeAlias = PutRequest | RangeRequest | DeleteRangeRequest | TxnRequest
+type RequestOp = PutRequest | RangeRequest | DeleteRangeRequest | TxnRequest
 
 
 class CompactionRequest(NamedTuple):
@@ -204,7 +202,7 @@ class TxnResponse(NamedTuple):
     responses: tuple[ResponseOp, ...] = ()
 
 
-ResponseOp: TypeAlias = PutResponse | RangeResponse | DeleteRangeResponse | TxnResponse
+type ResponseOp = PutResponse | RangeResponse | DeleteRangeResponse | TxnResponse
 
 
 class CompactionResponse(NamedTuple):
@@ -419,7 +417,7 @@ class DefragmentResponse(NamedTuple):
     header: Header = Header()
 
 
-Replicated: TypeAlias = (
+type Replicated = (
     PutRequest
     | AlarmRequest
     | RangeRequest

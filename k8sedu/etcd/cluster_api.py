@@ -7,8 +7,6 @@ Source: etcd 3.5, api/etcdserverpb/rpc.proto (Cluster.MemberList, Maintenance.Mo
 Left out: adding and removing members of a running cluster, which `k8sedu.raft` supports.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.etcd.api import Header

@@ -12,8 +12,6 @@ command aloud.
 Left out: options that lessons do not need; the Python API has them all (`k8sedu.etcd.api`).
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable, Iterator
@@ -125,7 +123,7 @@ def parse(line: str) -> Any:
         request = _READERS[verb](words)
     except CommandError as error:
         raise CommandError(wrong_form(line, FORMS[verb], error.words)) from None
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         raise CommandError(wrong_form(line, FORMS[verb])) from None
     if words:  # each reader removes the words that it has parsed
         raise CommandError(wrong_form(line, FORMS[verb]))

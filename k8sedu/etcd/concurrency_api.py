@@ -4,8 +4,6 @@ Source: etcd 3.5, server/etcdserver/api/v3lock/v3lockpb/v3lock.proto,
 server/etcdserver/api/v3election/v3electionpb/v3election.proto.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.etcd.api import Header, KeyValue

@@ -6,8 +6,6 @@ Source: etcd 3.5, api/v3rpc/rpctypes/error.go.
 Left out: errors of authentication, alarms and membership changes, which the model does not support.
 """
 
-from __future__ import annotations
-
 from k8sedu.errors import K8sEduError
 
 # The gRPC status codes that etcd uses here.

@@ -4,8 +4,6 @@ Source: etcd 3.5, etcdctl README (put, get, del, txn, compaction, watch, lease, 
 Left out: options that the short commands lack, such as `--limit`. They are rejected by name.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from contextlib import suppress

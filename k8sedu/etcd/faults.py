@@ -5,8 +5,6 @@ or pause.
 `world.people` has the clients by name; any other `node` is a member.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING

@@ -6,8 +6,6 @@ real member's directory. IDs of nodes and pages are strings, and so are revision
 Unchanged branches are the same objects as in the previous frame.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from collections.abc import Mapping
 from typing import Annotated, Any, TypedDict

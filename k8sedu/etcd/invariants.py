@@ -19,8 +19,6 @@ Left out: durability on disk; for that, `tests/etcd/disk/test_wal.py` truncates 
 byte.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache

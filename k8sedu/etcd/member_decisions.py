@@ -5,8 +5,6 @@ A real member only logs a part of this. Here, a frame carries the latest record 
 that pictures and explanations need not work it out again. No record is part of a run's digest.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, NotRequired, TypedDict
 
 

@@ -4,8 +4,6 @@ Only older programs use them, through the table in `k8sedu/loading/older_calls.p
 functions serve both systems, so these only find out which system is meant.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.etcd.parameters import Parameters as EtcdParameters

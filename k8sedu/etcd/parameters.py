@@ -2,8 +2,6 @@
 be repeated.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import lru_cache

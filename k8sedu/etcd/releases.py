@@ -14,8 +14,6 @@ Source: etcd's CHANGELOG-3.4.md to CHANGELOG-3.6.md (pull requests 17425, 17465,
 14457, 18439, 18440, 21667, 21669).
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The result of a request in a word or two, for tables and walkthroughs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

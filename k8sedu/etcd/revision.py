@@ -8,8 +8,6 @@ byte, `t`.
 Source: etcd 3.5, server/storage/mvcc/revision.go (revToBytes, appendMarkTombstone, isTombstone).
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError

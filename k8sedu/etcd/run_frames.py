@@ -3,8 +3,6 @@
 `k8sedu.etcd.sim` builds these frames. Their types are here because a view imports no simulation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Annotated, NotRequired, TypedDict, cast
 

@@ -10,8 +10,6 @@ A nested transaction in the other branch is not compared: its `succeeded` stays 
 Left out: the value that a put replaces.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import count
 from typing import Annotated, Any, NotRequired, TypedDict

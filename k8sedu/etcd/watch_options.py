@@ -8,8 +8,6 @@ staging/src/k8s.io/apiserver/pkg/storage/{etcd3/store.go,cacher/lister_watcher.g
 Left out: `WithProgressNotify`, which has the effect of a request for progress every ten minutes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

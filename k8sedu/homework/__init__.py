@@ -23,8 +23,6 @@ Read in this order:
 2.0
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

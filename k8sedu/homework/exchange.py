@@ -12,8 +12,6 @@ Source: nbgrader 0.9.5, exchange/default.
 Left out: secrecy of the released notebooks. The exchange lets each student read all of them.
 """
 
-from __future__ import annotations
-
 import shutil
 from datetime import datetime
 from pathlib import Path
@@ -150,5 +148,5 @@ def _read_time(submission: Path) -> datetime | None:
 
     try:
         return read_stamp((submission / RECEIPT[0]).read_text(encoding="utf-8"))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None

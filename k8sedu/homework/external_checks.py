@@ -3,8 +3,6 @@
 See `assignment.external_cells` for how a cell becomes such a file.
 """
 
-from __future__ import annotations
-
 import linecache
 import sys
 from collections.abc import Iterable, Iterator

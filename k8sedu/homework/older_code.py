@@ -4,8 +4,6 @@ Each one turns its arguments into facts, and returns the result that is derived 
 `k8sedu/loading/older_paths.py` leads here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta, timezone

@@ -8,8 +8,6 @@ may come from a student. A remark is a string, so tables and pages print it like
 (True, True)
 """
 
-from __future__ import annotations
-
 from enum import StrEnum, auto
 from typing import Self
 

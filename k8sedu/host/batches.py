@@ -2,8 +2,6 @@
 long. The results, the first error and the warnings do not depend on where the calls run.
 """
 
-from __future__ import annotations
-
 import math
 import pickle
 import random

@@ -1,7 +1,5 @@
 """Where a page must be, so that the user's browser can read it."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 from pathlib import Path

@@ -10,8 +10,6 @@ Left out: limits on memory, which the sandbox sets, and a loop inside a built-in
 `sum(itertools.count())`.
 """
 
-from __future__ import annotations
-
 import _thread
 import opcode
 import os

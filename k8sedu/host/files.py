@@ -7,8 +7,6 @@ folder, which is then renamed. The operating system does this atomically.
 Left out: flushing to disk (fsync), because all these files can be generated again.
 """
 
-from __future__ import annotations
-
 import gzip
 import io
 import os
@@ -172,7 +170,7 @@ def read_record(path: Path, supported: int | str = 1) -> dict[str, Any]:
     """
     try:
         content = loads(path.read_text(encoding="utf-8-sig"))
-    except (FileNotFoundError, ValueError):
+    except FileNotFoundError, ValueError:
         return {}
     record = content if isinstance(content, dict) else {}
     check_format(path, record.get("format"), supported)

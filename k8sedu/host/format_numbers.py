@@ -7,8 +7,6 @@ A JSON file has its number under the key "format", and a data folder has it in `
 Without a number, the format is 1. A release that changes a format must raise its number.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from functools import cache

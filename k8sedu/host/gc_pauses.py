@@ -7,8 +7,6 @@ longer than the work itself.
 Source: https://docs.python.org/3/library/gc.html; man 3 malloc_trim
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 from collections.abc import Iterator
@@ -65,7 +63,7 @@ def free_memory() -> None:
     gc.collect()
     try:
         import ctypes  # slow to load
-    except (ImportError, MemoryError):  # a process at its cap cannot load a library
+    except ImportError, MemoryError:  # a process at its cap cannot load a library
         return
     trim = getattr(ctypes.CDLL(None), "malloc_trim", None) if sys.platform == "linux" else None
     if trim is not None:  # other C libraries, such as musl, do not have this function

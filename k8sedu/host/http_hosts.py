@@ -12,8 +12,6 @@ know. It never looks a name up, because the owner of the page controls the answe
 Source: Jupyter Server, ServerApp.allow_remote_access and local_hostnames; RFC 6454; RFC 6761.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import os
 import re

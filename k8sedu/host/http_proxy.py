@@ -7,8 +7,6 @@ Python's clients do not.
 Source: Go, net/http.ProxyFromEnvironment.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import ssl
 import urllib.request

@@ -10,8 +10,6 @@ Source: http.server of Python; RFC 9112, "Chunked Transfer Coding".
 Left out: TLS, which `k8sedu.host.tls` adds.
 """
 
-from __future__ import annotations
-
 import re
 import socket
 import threading

@@ -8,8 +8,6 @@ Left out: distributions other than the families of Debian, Fedora and Arch. Thei
 name of the program.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import sys

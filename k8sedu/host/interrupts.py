@@ -6,8 +6,6 @@ while a process is starting, or in a callback that swallows the exception. `defe
 the first, `exit_on_ctrl_c` the second.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

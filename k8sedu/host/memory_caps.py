@@ -7,8 +7,6 @@ Source: man 2 getrlimit; man 5 proc; the Linux kernel's documentation of control
 Left out: other operating systems, and the memory of the machine itself.
 """
 
-from __future__ import annotations
-
 import math
 import sys
 from collections.abc import Iterator

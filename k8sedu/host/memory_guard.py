@@ -5,8 +5,6 @@ Work runs inside `limit_memory`, and calls `check_memory` wherever it grows. Cat
 itself is unreliable once the memory is full.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 import traceback
@@ -15,13 +13,10 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from contextvars import ContextVar
 from functools import _lru_cache_wrapper
 from time import monotonic
-from typing import TypeVar
 
 from k8sedu.host.gc_pauses import free_memory, resident_bytes
 from k8sedu.host.memory_caps import spare_bytes
 from k8sedu.limits import MEMORY, MIB, LimitError
-
-ItemT = TypeVar("ItemT")
 
 MEASURE_EVERY_S = 0.01
 """The interval is a time, because one step can add a hundred bytes or ten megabytes."""
@@ -87,7 +82,7 @@ def check_memory() -> None:
         gauge.measure()
 
 
-def watch_memory(items: Iterable[ItemT]) -> Iterator[ItemT]:
+def watch_memory[ItemT](items: Iterable[ItemT]) -> Iterator[ItemT]:
     """Yield the items of a loop that grows, and check the memory before each."""
     for item in items:
         check_memory()
@@ -188,8 +183,5 @@ def _reclaim_memory() -> None:
         for cache in caches:
             if str(cache.__module__).startswith("k8sedu.") and cache.cache_info().maxsize:
                 cache.cache_clear()
-    if sys.version_info >= (3, 13):
-        sys._clear_internal_caches()
-    else:
-        sys._clear_type_cache()
+    sys._clear_internal_caches()
     free_memory()

@@ -19,8 +19,6 @@ Left out: access control lists on Windows, where a user's own folders are privat
 `F_FULLFSYNC` on macOS, which also empties the disk's own cache.
 """
 
-from __future__ import annotations
-
 import codecs
 import errno
 import io
@@ -282,7 +280,7 @@ def prepare_streams(environment: Mapping[str, str]) -> None:
 def _is_file(stream: IO[str]) -> bool:
     try:
         return stat.S_ISREG(os.fstat(stream.fileno()).st_mode)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 

@@ -16,8 +16,6 @@ Left out: replacing a dead worker. The others continue, and the caller can submi
 again.
 """
 
-from __future__ import annotations
-
 import contextlib
 import gc
 import marshal
@@ -40,7 +38,7 @@ from io import BytesIO
 from multiprocessing.connection import Connection, wait
 from multiprocessing.process import BaseProcess
 from types import CodeType
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.interrupts import defer_ctrl_c
@@ -59,7 +57,6 @@ GRACE_S = 0.5
 are killed.
 """
 
-ExecutorT = TypeVar("ExecutorT")
 """The type of a caller's executor, which need not be a subclass of
 `concurrent.futures.Executor`.
 """
@@ -99,7 +96,7 @@ def pool(workers: int, *, fork: bool = False) -> Iterator[Executor]:
 
 
 @contextmanager
-def choose_executor(
+def choose_executor[ExecutorT](
     executor: ExecutorT | None, *, workers: int | None, runs: int
 ) -> Iterator[ExecutorT | Executor | None]:
     """Yield the executor for a number of runs: the caller's executor, which stays open, or
@@ -356,7 +353,7 @@ def _run_in_worker(call: _Call, process: BaseProcess, pipe: Connection) -> bool:
         if not pipe.poll():
             raise EOFError
         succeeded, answer = pipe.recv()
-    except (EOFError, OSError):
+    except EOFError, OSError:
         call.future.set_exception(BrokenProcessPool(_WORKER_DIED))
         return False
     except Exception as error:  # a pickle error belongs to the call that caused it
@@ -407,7 +404,7 @@ def _serve_one_call(pipe: Connection) -> bool:
     """Receive a call and send back the answer. Return False if there are no more calls."""
     try:
         message = pipe.recv_bytes()
-    except (EOFError, OSError):
+    except EOFError, OSError:
         return False
     answer = _execute_call(message)
     try:

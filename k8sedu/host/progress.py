@@ -13,8 +13,6 @@ occasional plain line. Without any of these, and in a browser, no thread starts.
 Left out: work outside the main thread and in worker processes, which would draw over each other.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import threading
@@ -22,13 +20,12 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from typing import Any, Literal, Protocol, TypeVar
+from typing import Any, Literal, Protocol
 
 from k8sedu.host.running_notebook import find_shell, is_in_kernel
 from k8sedu.language import Words, localize
 from k8sedu.text.control_characters import escape_controls
 
-ItemT = TypeVar("ItemT")
 Mode = Literal["off", "interactive", "always"]
 
 AFTER_S = 2.0
@@ -137,7 +134,7 @@ def counting(
         yield advance
 
 
-def collect_with_progress(
+def collect_with_progress[ItemT](
     what: Words | str,
     items: Iterable[ItemT],
     total: int,

@@ -5,8 +5,6 @@ IPython promises only its `InteractiveShell`. Everything else, such as the `kern
 that it is handling, differs between ipykernel, JupyterLite and Colab. Only this module reads it.
 """
 
-from __future__ import annotations
-
 import builtins
 import re
 import sys
@@ -85,7 +83,7 @@ def _read_request() -> dict[str, Any]:
     """Return the message that the kernel is handling. JupyterLite's shell has no `get_parent`."""
     try:
         request = find_shell().get_parent()
-    except (AttributeError, LookupError):  # ipykernel has no request before its first one
+    except AttributeError, LookupError:  # ipykernel has no request before its first one
         return {}
     return request if isinstance(request, dict) else {}
 
@@ -112,7 +110,7 @@ def is_assignment_running() -> bool:
 def _has_graded_cells(notebook_path: str) -> bool:
     try:
         content = Path(notebook_path).read_bytes()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     # In the text of a cell, the quotes would be escaped.
     return re.search(rb'"grade"\s*:\s*true', content) is not None

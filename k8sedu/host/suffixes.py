@@ -4,8 +4,6 @@ A suffix that names no format, such as `.trace` or `.bak`, promises nothing, and
 without one.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An interval timer for Windows, which has no `signal.setitimer`: a thread watches a clock."""
 
-from __future__ import annotations
-
 import signal
 import threading
 import time

@@ -7,8 +7,6 @@ client's certificate is kept for the forwarded connection.
 Source: RFC 8446; Python documentation, "ssl", "Memory BIO Support".
 """
 
-from __future__ import annotations
-
 import select
 import socket
 import ssl

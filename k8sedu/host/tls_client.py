@@ -12,8 +12,6 @@ work here. Python's defaults differ in three ways:
 Source: Go, crypto/x509/verify.go; Python documentation, "ssl", `create_default_context`.
 """
 
-from __future__ import annotations
-
 import ssl
 from os import PathLike
 

@@ -1,7 +1,5 @@
 """Find the code and the name of whatever a user passes as a function."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from inspect import unwrap

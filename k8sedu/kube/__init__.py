@@ -25,8 +25,6 @@ The names below are loaded on first use, so `import k8sedu.kube` is fast.
 ('web', Quantity('1'))
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

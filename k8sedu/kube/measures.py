@@ -1,7 +1,5 @@
 """What a puzzle can measure about Pods; see `k8sedu.puzzles`."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import pairwise
 from typing import Any

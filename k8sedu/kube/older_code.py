@@ -5,8 +5,6 @@ Only older programs use them, through the tables in `k8sedu/loading/older_paths.
 arguments.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any

@@ -5,8 +5,6 @@ contents.
 All other names can still be imported; they are only not listed.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable, Iterator
 from importlib import import_module

@@ -28,8 +28,6 @@ names, and a misspelled name or keyword gets a suggestion (`k8sedu/loading/conte
 Left out: importing in the background. The first use of a name waits for the import.
 """
 
-from __future__ import annotations
-
 import importlib
 import sys
 from functools import cache

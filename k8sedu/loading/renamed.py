@@ -19,8 +19,6 @@ So Python's default filters hide it in a notebook, while `python -X dev` and pyt
 Left out: older names of the root package `k8sedu` itself, which `k8sedu/__init__.py` lists.
 """
 
-from __future__ import annotations
-
 import importlib
 import sys
 import warnings

@@ -7,8 +7,6 @@ nothing.
 Left out: a subclass that overrides a method by its older name. k8sedu calls only today's name.
 """
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Callable, Mapping
 from functools import wraps

@@ -5,15 +5,9 @@ A settings class describes its fields in the `Attributes:` section of its docstr
 a field would not do, because Python discards it and `help` cannot show it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import TypeVar
 
 from k8sedu.loading.suggestions import suggests_keywords
-
-ClassT = TypeVar("ClassT", bound=type)
-FunctionT = TypeVar("FunctionT", bound=Callable[..., object])
 
 
 def field_docs(cls: type) -> dict[str, str]:
@@ -36,7 +30,7 @@ def field_docs(cls: type) -> dict[str, str]:
     return docs
 
 
-def documents_fields(cls: ClassT) -> ClassT:
+def documents_fields[ClassT: type](cls: ClassT) -> ClassT:
     """Give each field of a named tuple its description, in place of "Alias for field number 3"; a
     decorator. Use it for classes that a run creates by the thousand, since it costs them nothing.
     """
@@ -46,7 +40,9 @@ def documents_fields(cls: ClassT) -> ClassT:
     return cls
 
 
-def documents_settings(cls: type) -> Callable[[FunctionT], FunctionT]:
+def documents_settings[FunctionT: Callable[..., object]](
+    cls: type,
+) -> Callable[[FunctionT], FunctionT]:
     """Add the fields of a class to a function's `Args:`, unless they are there; a decorator."""
 
     def decorate(function: FunctionT) -> FunctionT:
@@ -66,7 +62,7 @@ def documents_settings(cls: type) -> Callable[[FunctionT], FunctionT]:
     return decorate
 
 
-def settings_class(cls: ClassT) -> ClassT:
+def settings_class[ClassT: type](cls: ClassT) -> ClassT:
     """Document the fields of a class, and suggest the right field after a misspelled one; a
     decorator.
     """

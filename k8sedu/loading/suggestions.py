@@ -6,15 +6,11 @@ a message is shown, because `hasattr` and every import of a submodule also look 
 Left out: `from k8sedu.raft import simulat`. Python writes that `ImportError` itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import wraps
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from k8sedu.errors import render_traceback
-
-CallableT = TypeVar("CallableT", bound=Callable[..., Any])
 
 UNEXPECTED = "() got an unexpected keyword argument "
 """The middle of Python's message about an unknown keyword."""
@@ -86,7 +82,7 @@ def _shorten_report(error: Exception) -> None:
     vars(error)["_render_traceback_"] = render_traceback
 
 
-def suggests_keywords(function: CallableT) -> CallableT:
+def suggests_keywords[CallableT: Callable[..., Any]](function: CallableT) -> CallableT:
     """Make a function suggest the right keyword after a misspelled one; a decorator.
 
     >>> suggests_keywords(lambda *, duration_ms=0: None)(duration=5)
@@ -109,7 +105,9 @@ def suggests_keywords(function: CallableT) -> CallableT:
     return function if is_wrapped else cast(CallableT, call)
 
 
-def suggests_call(suggest: Callable[..., str]) -> Callable[[CallableT], CallableT]:
+def suggests_call[CallableT: Callable[..., Any]](
+    suggest: Callable[..., str],
+) -> Callable[[CallableT], CallableT]:
     """Make a function suggest another call if its arguments do not fit; a decorator. `suggest` gets
     these arguments, and returns the end of the message.
 

@@ -1,7 +1,5 @@
 """The logo and the footer of a deck or a page, from the command line or the notebook's metadata."""
 
-from __future__ import annotations
-
 from html import escape
 from pathlib import Path
 from typing import NamedTuple

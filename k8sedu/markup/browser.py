@@ -7,8 +7,6 @@ Any installed Chromium or Chrome works; Playwright's own browsers are not needed
 Left out: Firefox and Safari. They can show decks, but only Chromium prints them to PDF.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import tempfile

@@ -6,8 +6,6 @@ includes Node.js, so pip installs all three. Only their files are used; no packa
 Source: MathJax 3, Apache license; Mermaid 11 and plotly.js, MIT license.
 """
 
-from __future__ import annotations
-
 import shutil
 from importlib.util import find_spec
 from pathlib import Path

@@ -5,8 +5,6 @@ The page contains the chart's data, and plotly.js once, from the author's own Pl
 Left out: maps, which load their tiles or outlines from a server.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

@@ -7,8 +7,6 @@ in a notebook that it does not trust.
 Source: markdown-it, `validateLink`; CommonMark, "Images" and "HTML blocks".
 """
 
-from __future__ import annotations
-
 import re
 from html import escape, unescape
 

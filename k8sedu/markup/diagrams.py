@@ -4,8 +4,6 @@ Mermaid measures its labels in a browser, so this needs Chromium. Without it, or
 mistake, readers see the diagram's source.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor

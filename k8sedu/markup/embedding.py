@@ -6,8 +6,6 @@ a link, because a page must look the same in a lecture room without a network.
 Left out: downloading from the server, which would copy other people's work without asking.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import mimetypes

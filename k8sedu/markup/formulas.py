@@ -7,8 +7,6 @@ a `\label` in one cell counts in the others.
 Left out: LaTeX outside of formulas, such as `tabular`, which Jupyter does not show either.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -9,8 +9,6 @@ Source: M. Weiser, Program Slicing, 1981.
 Left out: values that a function modifies when it is called.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 from collections.abc import Iterable, Iterator, Sequence

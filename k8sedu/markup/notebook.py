@@ -1,7 +1,5 @@
 """A notebook as values: cells with their text, their tags and their outputs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -4,8 +4,6 @@ A notice carries the reason with it. So a converter returns only HTML, and canno
 out without telling the author.
 """
 
-from __future__ import annotations
-
 import re
 from html import escape, unescape
 

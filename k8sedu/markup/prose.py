@@ -7,8 +7,6 @@ of Pygments; the colors are in the page's style sheet. `contents` has the formul
 the pictures.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from html import escape, unescape

@@ -6,8 +6,6 @@ themes.
 Left out: backgrounds, and cursor movements other than back and up.
 """
 
-from __future__ import annotations
-
 import colorsys
 import re
 from html import escape

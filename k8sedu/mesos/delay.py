@@ -11,8 +11,6 @@ with 1 s, 95 % with 5 s.
 Left out: racks. A machine either has the data or not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 

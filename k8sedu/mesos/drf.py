@@ -13,15 +13,13 @@ one continues with the next user, as the text of the paper describes.
 Left out: weights, and users with different kinds of tasks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 
-Vector: TypeAlias = Mapping[str, int | Fraction]
+type Vector = Mapping[str, int | Fraction]
 """Resource name → amount, in any unit: `{"cpu": 9, "mem_gb": 18}`."""
 
 

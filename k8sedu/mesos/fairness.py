@@ -10,8 +10,6 @@ Source: Ghodsi et al., NSDI 2011, sections 4.2 and 6.1 (Table 2).
 Left out: whole tasks, because the comparison is about the rules, not about rounding.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from fractions import Fraction
 

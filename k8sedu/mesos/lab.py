@@ -4,8 +4,6 @@ it pays to lie.
 Left out: more than two users, to keep the picture simple; `views.drf_ledger` accepts any number.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.language import Words

@@ -15,8 +15,6 @@ Left out: roles, reservations, inverse offers, and the allocation interval: here
 requests offers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from fractions import Fraction
 from typing import NamedTuple

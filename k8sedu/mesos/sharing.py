@@ -13,8 +13,6 @@ publish its jobs, so ours are synthetic: you can compare the direction, but not 
 Left out: frameworks with different kinds of tasks.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 

@@ -15,8 +15,6 @@ and frameworks; 4 to 8 s in section 6.5).
 Left out: the election itself (lesson 1 shows one), executors, and lost messages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, Literal, cast
 

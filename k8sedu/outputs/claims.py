@@ -17,8 +17,6 @@ Left out: edits to a file without a checksum, if they keep its form. Functions s
 replace any file that they are given, as `open` does.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os
@@ -302,7 +300,7 @@ def _load_record(path: Path) -> tuple[str, tuple[str, ...]]:
         text = (user_folder() / CHECKSUMS / _hash_path(path)).read_text(encoding="utf-8")
         checksum, _, origin = text.partition("\n")
         return checksum, tuple(map(str, json.loads(origin or "[]")))
-    except (OSError, RuntimeError, ValueError, TypeError):
+    except OSError, RuntimeError, ValueError, TypeError:
         return "", ()
 
 

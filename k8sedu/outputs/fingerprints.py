@@ -1,7 +1,5 @@
 """Digests that show whether a stored result is still current."""
 
-from __future__ import annotations
-
 from functools import cache
 from hashlib import sha256
 from importlib.metadata import distributions

@@ -7,8 +7,6 @@ release has written, and should not fit a file that a person or another program 
 (True, False)
 """
 
-from __future__ import annotations
-
 import gzip
 import io
 import re
@@ -44,7 +42,7 @@ def make_gzip_kind(kind: Kind) -> Kind:
         try:
             # The first 4 MB are enough to recognize it.
             return kind.has_form(gzip.GzipFile(fileobj=io.BytesIO(data)).read(1 << 22))
-        except (OSError, EOFError, zlib.error):
+        except OSError, EOFError, zlib.error:
             return False
 
     return Kind("a compressed copy", has_form)
@@ -54,7 +52,7 @@ def members(data: bytes) -> list[str]:
     """Return the names in a ZIP archive; none if the data is not an archive."""
     try:
         return zipfile.ZipFile(io.BytesIO(data)).namelist()
-    except (zipfile.BadZipFile, ValueError):
+    except zipfile.BadZipFile, ValueError:
         return []
 
 
@@ -62,7 +60,7 @@ def member(data: bytes, name: str) -> bytes:
     """Return the first megabyte of a file in a ZIP archive; nothing if it cannot be read."""
     try:
         return zipfile.ZipFile(io.BytesIO(data)).open(name).read(1 << 20)
-    except (zipfile.BadZipFile, KeyError, ValueError, RuntimeError, EOFError, zlib.error):
+    except zipfile.BadZipFile, KeyError, ValueError, RuntimeError, EOFError, zlib.error:
         return b""
 
 

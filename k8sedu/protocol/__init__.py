@@ -17,8 +17,6 @@ Read in this order:
     protocol.explore(paxos.system(server=paxos.BreaksPromise))
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

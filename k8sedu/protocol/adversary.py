@@ -14,8 +14,6 @@ one kind hide the effects of the others.
 Source: Groce et al. 2012 (swarm testing).
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 

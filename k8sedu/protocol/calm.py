@@ -9,8 +9,6 @@ With *unkind* timeouts, each node draws from its own part of a timer's range, so
 always times out first. That is unlikely but possible, and some bugs show only then.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections import Counter
 from collections.abc import Iterable, Sequence

@@ -3,8 +3,6 @@
 Printing a counterexample lists its events. A notebook shows its animation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from itertools import pairwise

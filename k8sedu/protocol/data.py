@@ -6,8 +6,6 @@ never leave the process, so they refer to classes by identity. A dataclass from 
 from a homework therefore works, although it cannot be imported.
 """
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Hashable, Iterator
 from enum import Enum

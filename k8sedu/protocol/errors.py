@@ -1,13 +1,11 @@
 """What can go wrong: a run violates a rule, or the code cannot be searched at all."""
 
-from __future__ import annotations
-
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words, say
 
-Kind: TypeAlias = Literal["invariant", "progress", "exception", "endless", "storm"]
+type Kind = Literal["invariant", "progress", "exception", "endless", "storm"]
 
 _OPENINGS = {
     "invariant": Words('The invariant "{rule}" is violated', "不变式“{rule}”被违反"),

@@ -8,9 +8,7 @@ Each event has a *label*, which it keeps when other events are left out. A messa
 the label of the event that sent it, so its name stays the same, too.
 """
 
-from __future__ import annotations
-
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.loading.settings_classes import documents_fields
 
@@ -67,4 +65,4 @@ class Calm(NamedTuple):
     label: int | None = None
 
 
-Event: TypeAlias = Deliver | Timeout | Crash | Calm
+type Event = Deliver | Timeout | Crash | Calm

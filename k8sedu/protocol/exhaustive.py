@@ -8,8 +8,6 @@ Left out: progress conditions, which only the random search tests; symmetry and 
 reduction.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace

@@ -10,8 +10,6 @@ Left out: faults that need to know the protocol, such as a snapshot or a request
 like any other. Disk faults, because a handler writes its durable variables in no time.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.language import Words

@@ -9,8 +9,6 @@ Windows and in any thread. A browser has no threads, so there the search always 
 Left out: a loop inside a built-in function, such as `sum(itertools.count())`.
 """
 
-from __future__ import annotations
-
 import io
 import math
 import threading
@@ -18,7 +16,6 @@ import time
 from collections.abc import Callable
 from contextlib import AbstractContextManager, redirect_stdout, suppress
 from functools import partial
-from typing import TypeVar
 
 from k8sedu.host.endless_loops import (
     MAX_LINES,
@@ -30,8 +27,6 @@ from k8sedu.host.endless_loops import (
     watching,
 )
 from k8sedu.protocol.errors import refusal
-
-ResultT = TypeVar("ResultT")
 
 SUSPECT_S = 0.3
 """The processor time after which the watchdog suspects a step."""
@@ -87,7 +82,7 @@ class Printed(io.StringIO):
         return len(text)
 
 
-def run_guarded(work: Callable[[Guard], ResultT], guard: Guard | None = None) -> ResultT:
+def run_guarded[ResultT](work: Callable[[Guard], ResultT], guard: Guard | None = None) -> ResultT:
     """Do some work silently and under the watchdog. The work may be started twice.
 
     Raises:

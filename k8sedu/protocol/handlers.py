@@ -4,8 +4,6 @@ A handler that raises an exception or never returns violates a rule like any oth
 also finds and shrinks the run that leads there.
 """
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Container
 from operator import itemgetter

@@ -5,8 +5,6 @@ a node, and the invariants are checked after every move. The lab keeps only your
 them after each change, so you can step back and try something else.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any, cast

@@ -9,16 +9,13 @@ as in a real server. A timer has a range, because the search must be the one tha
 Left out: a crash in the middle of a handler, and clocks.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
-from typing import TypeAlias
 
 from k8sedu.protocol.data import NotData, pack
 from k8sedu.protocol.errors import refusal
 
-Range: TypeAlias = tuple[float, float]
+type Range = tuple[float, float]
 """The shortest and the longest time after which a timer fires, in milliseconds."""
 
 

@@ -6,8 +6,6 @@ where it could be mistaken for something else, such as `'1'` for the number 1.
 Left out: the way back. A run in a file can be watched, but not continued.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections import deque

@@ -9,8 +9,6 @@ Like the adversary, these runs know nothing about the protocol. The servers are 
 crash, the others are clients, and `history` shows when one has got an answer.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from random import Random
 

@@ -11,8 +11,6 @@ the progress conditions must come true. If the system has clients, a few runs pa
 Source: Ecoffet et al. 2021 (Go-Explore: return to a rare state, then explore).
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

@@ -5,8 +5,6 @@ the compiled code before anything runs, and names the line. Whatever it cannot s
 list that a handler appends to, shows when a search repeats a run and gets another result.
 """
 
-from __future__ import annotations
-
 import dis
 import inspect
 from collections import deque

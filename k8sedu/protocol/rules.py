@@ -8,11 +8,9 @@ Rules see what no node can see: the variables of all nodes, and the history of t
 requests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple, TypeAlias, TypeVar
+from typing import Any, NamedTuple
 
 from k8sedu.language import Words, as_bilingual
 from k8sedu.protocol.data import unpack
@@ -46,11 +44,10 @@ class World:
     """The only node that has changed since the invariants were checked, or "" if it may be any."""
 
 
-Rule: TypeAlias = Callable[[World], object]
-RuleT = TypeVar("RuleT", bound=Callable[..., object])
+type Rule = Callable[[World], object]
 
 
-def in_chinese(sentence: str) -> Callable[[RuleT], RuleT]:
+def in_chinese[RuleT: Callable[..., object]](sentence: str) -> Callable[[RuleT], RuleT]:
     """Return a decorator that gives a rule the Chinese version of its docstring."""
 
     def attach(rule: RuleT) -> RuleT:

@@ -7,8 +7,6 @@ without faults, in which the progress conditions must come true. Values are stor
 bytes, which makes them cheap to compare and safe to share.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Hashable, Iterable
 from contextlib import redirect_stdout, suppress

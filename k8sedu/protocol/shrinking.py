@@ -9,8 +9,6 @@ storm.
 Left out: reordering events. The result is minimal, but another run may be shorter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

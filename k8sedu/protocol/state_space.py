@@ -14,11 +14,9 @@ at any moment. Histories are equal if the same calls come before the same calls.
 would change nothing stays in flight, unless it blocks a reliable FIFO link.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from functools import partial, reduce
-from typing import Any, Generic, NamedTuple, TypeAlias, TypeVar
+from typing import Any, NamedTuple
 
 from k8sedu.protocol.data import frozen, pack, unpack
 from k8sedu.protocol.guard import Guard
@@ -27,9 +25,6 @@ from k8sedu.protocol.node import Node
 from k8sedu.protocol.refusals import unrepeatable
 from k8sedu.protocol.rules import Call, World, check, extend_history
 from k8sedu.protocol.run import Run
-
-KeyT = TypeVar("KeyT")
-ValueT = TypeVar("ValueT")
 
 BITS = 28
 FIELD = (1 << BITS) - 1
@@ -40,13 +35,13 @@ REPEATED_CALLS = 100
 """The number of handlers that are called twice, to see whether the code is deterministic."""
 _NO_NOTES = pack({}, "world.past")
 
-Trigger: TypeAlias = int | str | None
+type Trigger = int | str | None
 """What calls a handler: the number of a message, the name of a timer, or None for a crash."""
-Inbox: TypeAlias = tuple[tuple[int, int], ...]
+type Inbox = tuple[tuple[int, int], ...]
 """The number of each message and how many copies of it there are, oldest first."""
 
 
-class Table(dict[KeyT, ValueT]):
+class Table[KeyT, ValueT](dict[KeyT, ValueT]):
     """A dictionary that computes a missing value and keeps it."""
 
     def __init__(self, compute: Callable[[KeyT], ValueT]) -> None:
@@ -57,7 +52,7 @@ class Table(dict[KeyT, ValueT]):
         return value
 
 
-class Numbering(Generic[ValueT]):
+class Numbering[ValueT]:
     """Gives each distinct value a number, counting from 0."""
 
     def __init__(self) -> None:
@@ -80,7 +75,7 @@ class Content(NamedTuple):
     values: bytes
 
 
-Update: TypeAlias = tuple[int, Table[int, int]]
+type Update = tuple[int, Table[int, int]]
 """A change of another field: its position, and what to add for each number that it may hold."""
 
 

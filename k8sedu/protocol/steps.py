@@ -4,8 +4,6 @@ Searches record nothing. Only the replay of a counterexample and a simulation do
 for animations.
 """
 
-from __future__ import annotations
-
 from typing import Any, Literal, NamedTuple
 
 from k8sedu.language import Words, join_with_and, say

@@ -1,7 +1,5 @@
 """A system is everything that a search needs: nodes, rules, and the faults that may happen."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Mapping
 from typing import Any
 

@@ -13,8 +13,6 @@ Left out: code that invents a behavior that keeps every rule in every run of the
 by sharing memory between nodes. The grader sees only behavior.
 """
 
-from __future__ import annotations
-
 import json
 import zlib
 from base64 import b64decode, b64encode
@@ -22,7 +20,7 @@ from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import partial
-from typing import Any, ClassVar, NamedTuple, TypeAlias
+from typing import Any, ClassVar, NamedTuple
 
 from k8sedu.language import Words
 from k8sedu.protocol.counterexample import Counterexample, Result
@@ -38,7 +36,7 @@ from k8sedu.protocol.run import Run
 from k8sedu.protocol.shrinking import shrink_scripted
 from k8sedu.protocol.system import System
 
-Scripts: TypeAlias = Mapping[System, Callable[[System, Guard], Run]]
+type Scripts = Mapping[System, Callable[[System, Guard], Run]]
 """A system → the function that plays one chosen run of it."""
 
 UNPACKED_MAX = 50_000_000
@@ -117,7 +115,7 @@ def verify(task: Task, transcript: str) -> Counterexample | None:
     try:
         parts, rows = json.loads(decompress_text(transcript))
         reader = _Reader(task, [_decode_value(json.loads(part)) for part in parts], iter(rows))
-    except (ValueError, TypeError, LookupError, RecursionError):
+    except ValueError, TypeError, LookupError, RecursionError:
         raise _make_mismatch_error() from None
     counterexample = reader.search()
     if counterexample is None and next(reader.rows, None) is not None:
@@ -256,7 +254,7 @@ class _Reader(_Table):
     def _take_new_step(self, *_: Any) -> Any:
         try:
             return self._parts[next(self.rows)], self._parts[next(self.rows)]
-        except (StopIteration, LookupError, TypeError):
+        except StopIteration, LookupError, TypeError:
             raise _make_mismatch_error() from None
 
 

@@ -5,8 +5,6 @@ that overrides the handler, even with a bug. The words go into the frames of a t
 change no digest. A search never reads them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import KW_ONLY, dataclass

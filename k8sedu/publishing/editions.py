@@ -5,8 +5,6 @@ of its own edition for its steps, and the extension needs its cells to recognize
 A notebook names its edition in `lessons.begin`. The default edition is 1.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 

@@ -4,8 +4,6 @@ Each lesson runs once in each language, for its stills and to try the solutions 
 same source and the same package give the same bytes.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

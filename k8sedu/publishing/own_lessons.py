@@ -4,8 +4,6 @@ Their steps are code from a source file, so they run by themselves only if the u
 in the command. The permission lasts for one run of JupyterLab.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple

@@ -7,13 +7,11 @@ unless its output has the metadata `MARK`.
 A chart has the same bytes with the locked version of matplotlib and, in Chinese, the same font.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Mapping
 from html import escape
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.course.source import Section, Source
 from k8sedu.course.steps.card import text_of
@@ -23,7 +21,7 @@ from k8sedu.language import Words
 from k8sedu.markup.notebook import Notebook, join_text_field
 from k8sedu.stage.rendering.alternatives import read_alternative
 
-Output: TypeAlias = dict[str, Any]
+type Output = dict[str, Any]
 MARK = {"k8sedu": {"preview": True}}
 QUESTION = Words("Question", "问题")
 TASK = Words("Task", "任务")

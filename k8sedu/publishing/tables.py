@@ -4,8 +4,6 @@ A generated part of a page is between `<!-- generated: NAME -->` and `<!-- /gene
 Elsewhere on a page, a link to a lesson follows the lesson when its number changes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path

@@ -7,8 +7,6 @@ step, because nothing has happened yet at its first.
 Left out: what a slider draws, which exists only inside its widget.
 """
 
-from __future__ import annotations
-
 import json
 import tempfile
 from collections.abc import Iterable, Mapping, Sequence

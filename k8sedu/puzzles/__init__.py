@@ -20,8 +20,6 @@ Read in this order:
 The ready-made measures are in the file `measures.py` of their systems.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -9,8 +9,6 @@ As text, each manifest follows the script, below a comment with its name:
     apiVersion: apps/v1
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping

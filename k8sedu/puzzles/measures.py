@@ -9,8 +9,6 @@ is a cost.
 (1, True, 'at most 1')
 """
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable

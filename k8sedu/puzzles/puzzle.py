@@ -5,8 +5,6 @@ trial. All others, such as a crash or other customers, are *experiments*, which 
 an experiment neither takes a success back nor brings one about.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass
 from functools import partial

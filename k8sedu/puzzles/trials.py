@@ -6,8 +6,6 @@ Each trial is a new run. A check on the lab's own run would depend on when the s
 what else they tried.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import KW_ONLY, dataclass, field

@@ -1,7 +1,5 @@
 """The verdict on a design. Its praise and its advice report what the trials have measured."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING

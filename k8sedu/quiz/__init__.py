@@ -15,8 +15,6 @@ Read in this order:
 <Quiz on autoscaling, 2 variants>
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -7,8 +7,6 @@ picked to defeat the guessing *shortcuts* that have worked best in the variants 
 by length, resemblance or value, or a fixed offset from another choice.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Count the variants in a quiz file, so that a smaller quiz does not replace it by accident."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

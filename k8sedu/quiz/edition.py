@@ -1,7 +1,5 @@
 """An edition: the variants of a quiz in one language, with the words that all formats share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ k8sedu is public, so a fixed default seed would give every student the lecturer'
 seed, a quiz therefore gets a new one that cannot be guessed.
 """
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Those releases had another Chinese word for etcd's revision.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.language import Words

@@ -3,8 +3,6 @@
 A figure is a PNG because not every platform shows an uploaded SVG.
 """
 
-from __future__ import annotations
-
 import io
 from html import escape
 from xml.etree import ElementTree as ET

@@ -9,18 +9,16 @@ A text is plain, except that a part between backticks is code.
 Left out: questions with several right choices, and answers in free text.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import LANGUAGES, Words, localize, plural
 from k8sedu.stage.scenes.scene import Scene
 
-Text: TypeAlias = str | Words
+type Text = str | Words
 """A text in both languages; a `str` is the same in both."""
 
 CHOICES = 4

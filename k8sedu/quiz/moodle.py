@@ -5,8 +5,6 @@ A Moodle quiz then takes one random question from each category.
 Source: Moodle, question/format/xml/format.php and question/format.php (create_category_path).
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from xml.etree import ElementTree as ET
 

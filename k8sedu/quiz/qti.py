@@ -8,8 +8,6 @@ Source: IMS Question & Test Interoperability 1.2.1 (ims_qtiasiv1p2p1.dtd), and t
 Canvas exports, for its extensions.
 """
 
-from __future__ import annotations
-
 import io
 import zipfile
 from collections.abc import Iterable

@@ -3,8 +3,6 @@
 The sheets show the code of the edition, but never its seed, from which the key can be made again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from string import ascii_uppercase
 

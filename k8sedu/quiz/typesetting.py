@@ -6,15 +6,13 @@ pointing down.
 Left out: hyphenation and justified lines.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import unicodedata
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from itertools import groupby
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 import matplotlib as mpl
 from matplotlib.artist import Artist
@@ -26,7 +24,7 @@ from k8sedu.stage.export.canvas import DPI, Canvas
 from k8sedu.stage.export.letters import font_of, width_of
 from k8sedu.stage.rendering.marks import Mark, Run, Style
 
-Face: TypeAlias = Literal["plain", "bold", "code"]
+type Face = Literal["plain", "bold", "code"]
 
 MONOSPACE = "DejaVu Sans Mono"
 MONOSPACE_EM = 0.6021

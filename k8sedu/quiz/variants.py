@@ -5,8 +5,6 @@ keeps the earlier ones. With `is_legacy`, a topic must keep the texts of 0.4.0, 
 numbers in the same order.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
@@ -87,7 +85,7 @@ def variants_of(topic: Topic, seed: int, *, generator: int = CURRENT) -> Iterato
     """
     if topic.parts:
         streams = (variants_of(part, seed, generator=generator) for part in topic.parts)
-        yield from map(_combine_variants, *streams)
+        yield from map(_combine_variants, *streams, strict=False)
         return
     draw: Callable[..., Variant] = topic.draw
     if generator == LEGACY and "is_legacy" in signature(draw).parameters:

@@ -21,8 +21,6 @@ The names below are loaded on first use, which keeps `import k8sedu.raft` fast.
 1
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -1,16 +1,14 @@
 """Single settings of `simulate`, such as `pre_vote=True`. Each changes one value and no other."""
 
-from __future__ import annotations
-
 from dataclasses import replace
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.parameters import exact_us, expect
 from k8sedu.sim.network import Network
 from k8sedu.sim.settings import Need, round_ms
 
-Range: TypeAlias = float | tuple[float, float]
+type Range = float | tuple[float, float]
 """A number, or a minimum and a maximum."""
 SENDS_MESSAGES = Need(
     "delay_ms loss duplication network",

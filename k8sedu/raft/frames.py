@@ -7,8 +7,6 @@ The fields are declared in `NodeFrame`, on which views, graders and readers of s
 rely.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from random import Random
 from typing import Annotated, Any, TypedDict, cast

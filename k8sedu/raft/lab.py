@@ -9,8 +9,6 @@ Left out: switching off Raft's rules; see `raft.simulate(rules=...)` and the les
 Raft.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cache
@@ -463,7 +461,7 @@ def _set_timeout_range(trace: Trace, value: Any) -> dict[str, Config]:
     ends = value if isinstance(value, list | tuple) else str(value).split()
     try:
         low, high = sorted(round(float(end) * 1000 / trace.parameters.tick_us) for end in ends)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise ActionError(
             f"got the timeouts {value!r}, expected two times such as '150 300'."
         ) from None

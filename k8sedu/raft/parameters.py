@@ -7,14 +7,12 @@ scenario. Systems that build on Raft have their own parameters, with the same fi
 functions at the end work for all of them.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping, Sequence
 from functools import lru_cache, partial
 from itertools import count, islice
 from numbers import Integral
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import inflect, plural
@@ -46,7 +44,6 @@ from k8sedu.trace import Frozen
 from k8sedu.trace.scalars import DurationRange
 
 SERVERS_MAX = SERVERS.most
-P = TypeVar("P")
 
 
 class ClientsError(K8sEduError, ValueError):
@@ -246,7 +243,7 @@ SHARED_RULES = {
 READER = Reader(SimulationError, **SHARED_RULES, logs=instance(object))
 
 
-def build_parameters(
+def build_parameters[P](
     kind: type[P],
     system: str,
     *,
@@ -403,7 +400,7 @@ build on Raft.
 """
 
 
-def thaw_parameters(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
+def thaw_parameters[P](kind: type[P], plain: Mapping[str, Any], system: str) -> P:
     """Convert plain values to parameters."""
     defaults: Any = kind()
     network = dict(plain["network"])

@@ -14,10 +14,8 @@ Every field of a system's parameters is a setting, so this module also works for
 on Raft.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.rules import Rules
@@ -25,8 +23,6 @@ from k8sedu.raft.parameters import NETWORK, build_parameters
 from k8sedu.sim.network import Network
 from k8sedu.sim.scenario import Scenario, SimulationError
 from k8sedu.trace import Frozen
-
-P = TypeVar("P")
 
 
 def plain_settings(kind: type) -> tuple[str, ...]:
@@ -64,7 +60,7 @@ def settings(kind: type) -> tuple[str, ...]:
     )
 
 
-def read_settings(
+def read_settings[P](
     scenario: Scenario, kind: type[P], system: str, *, defaults: P | None = None
 ) -> tuple[P, int]:
     """Return the parameters and the seed of a scenario; `defaults` replaces those of the class.

@@ -21,8 +21,6 @@ Nothing in this package depends on a particular system: the network treats all n
     from k8sedu.sim import Network, crash, partition
 """
 
-from __future__ import annotations
-
 from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any
 

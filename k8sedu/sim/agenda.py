@@ -10,8 +10,6 @@ events. This module uses `Event._ok` and `Environment._eid`, so pyproject.toml b
 Left out: users' processes; `k8sedu.sim.processes` adds them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Any, NoReturn

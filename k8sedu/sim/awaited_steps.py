@@ -3,8 +3,6 @@
 `delete web` only marks a Pod. The kubelet, which knows nothing about scripts, then removes it.
 """
 
-from __future__ import annotations
-
 from contextlib import AbstractContextManager, nullcontext
 
 from k8sedu.sim.script_runner import RunningLine

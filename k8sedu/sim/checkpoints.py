@@ -7,8 +7,6 @@ one at each action, because the next action usually comes a little later.
 Left out: checkpoints in files. A loaded run is simulated again and compared (`k8sedu.sim.reruns`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The error for a line that only a whole cluster can run, such as `scale web 3`."""
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.sim.faults import Fault

@@ -1,7 +1,5 @@
 """How long a run lasts: as long as the user says, or long enough for its script."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

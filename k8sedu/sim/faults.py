@@ -16,12 +16,10 @@ scripts of all systems:
     at 900ms crash n1 n2 until 2s; pause n3
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from itertools import islice
-from typing import TYPE_CHECKING, Any, NamedTuple, Protocol, TypeAlias, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol, cast
 
 from k8sedu.limits import LINES
 from k8sedu.loading.contents import missing, special_names
@@ -99,7 +97,7 @@ class FaultMaker(Protocol):
         """Return the nodes that a fault of this kind names."""
 
 
-OneOrMoreFaults: TypeAlias = Fault | str | Iterable[Fault | str]
+type OneOrMoreFaults = Fault | str | Iterable[Fault | str]
 """A script: one fault, a text with line breaks or semicolons, or a list of faults and lines."""
 
 

@@ -11,8 +11,6 @@ passed by programs.
 Left out: the kinds of faults. Each system defines its own (`k8sedu.sim.kinds`).
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re
@@ -388,7 +386,7 @@ def _read_ratio(value: object) -> float:
             ratio = round(float(value.removesuffix("%")) / 100, 12)
         else:
             ratio = float(value)  # type: ignore[arg-type]  # anything else is reported below
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         # Out of range on purpose, to get the same error below.
         ratio = -1.0
     if not 0 <= ratio <= 1:

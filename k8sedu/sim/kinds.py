@@ -28,8 +28,6 @@ With `opposite="restart {node}"`, the simulation needs no code for that: the par
 A line that is not a name followed by arguments, such as a kubectl command, declares a `Syntax`.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
@@ -37,7 +35,7 @@ from importlib import import_module
 from inspect import Parameter, Signature
 from itertools import takewhile
 from types import ModuleType
-from typing import Any, NamedTuple, Self, TypeAlias, cast
+from typing import Any, NamedTuple, Self, cast
 
 from k8sedu.language import Words, as_bilingual
 from k8sedu.loading.suggestions import UNEXPECTED, expected
@@ -63,7 +61,7 @@ from k8sedu.trace.script import LineRecord, Outcome
 NOTHING = Words("", "")
 NO_PHRASES: Phrases = Frozen()
 NO_PURPOSES: Purposes = {}
-Reasons: TypeAlias = Mapping[str, Words]
+type Reasons = Mapping[str, Words]
 NO_REASONS: Reasons = Frozen()
 
 

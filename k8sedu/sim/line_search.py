@@ -4,8 +4,6 @@ A run stores each line in one spelling. The system's own vocabulary turns the au
 that spelling, so `stop n1` finds `crash n1`.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from k8sedu.errors import K8sEduError

@@ -11,8 +11,6 @@ only the messages that it stops; the delays of all others stay the same.
 Left out: bandwidth. Messages do not queue behind each other; a slow link has a longer delay.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

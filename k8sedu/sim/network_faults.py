@@ -4,13 +4,11 @@ They work in every simulation that offers what `World` lists, such as those of R
 `k8sedu.protocol`.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Mapping, Sized
 from dataclasses import replace
 from itertools import chain
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from k8sedu.language import Words, join_with_and, join_with_commas, say
 from k8sedu.sim.grammar import UNTIL, Part
@@ -37,7 +35,7 @@ SETTINGS = {
     ),
 }
 """Setting of the network → its label when it is turned on, and when it is turned off."""
-Drops: TypeAlias = dict[tuple[str, str, str], list[RunningLine]]
+type Drops = dict[tuple[str, str, str], list[RunningLine]]
 """The kind, sender and receiver of a message → the lines that wait to drop one such message."""
 
 

@@ -10,8 +10,6 @@ k8sedu.sim.other_models.UnknownLineError: 'delete web' is not a line for Borg; t
 write 'cancel JOB'
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

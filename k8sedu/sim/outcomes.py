@@ -5,8 +5,6 @@ only this code and its values, so the words can change without changing a run. `
 codes that several systems share, and a system passes its own to `Kinds`.
 """
 
-from __future__ import annotations
-
 from k8sedu.language import Words, as_bilingual, join_with_and, join_with_commas, say
 from k8sedu.sim.vocabulary import vocabulary_of
 from k8sedu.trace import Frozen

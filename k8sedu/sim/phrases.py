@@ -8,17 +8,14 @@ A word in capitals is an argument, and words in brackets can be left out. The fi
 matches wins. A run stores the line, so nothing after the parser knows about phrases.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from difflib import get_close_matches
 from functools import cache
-from typing import TypeAlias
 
 from k8sedu.text.spelling import nearest
 
-Phrases: TypeAlias = Mapping[str, str]
+type Phrases = Mapping[str, str]
 
 MAX_SUGGESTIONS = 3
 _WAITING = re.compile(r"(wait|sleep|keep running)\b|run( for| until| [0-9]|$)", re.IGNORECASE)

@@ -6,8 +6,6 @@ lines count toward the limit that stops an endless loop, so libraries run almost
 Left out: stopping a loop inside a built-in function, or a loop that catches every error.
 """
 
-from __future__ import annotations
-
 import inspect
 import linecache
 from collections.abc import Callable, Sequence

@@ -6,8 +6,6 @@ the model's events of the same microsecond, and cannot change the order of those
 Left out: stopping a loop inside a built-in function, such as `sum(itertools.count())`.
 """
 
-from __future__ import annotations
-
 import dis
 import math
 import sys
@@ -16,7 +14,7 @@ from collections import deque
 from collections.abc import Callable, Generator
 from functools import lru_cache, partial
 from types import CodeType, FrameType, TracebackType
-from typing import Any, NoReturn, Protocol, TypeAlias
+from typing import Any, NoReturn, Protocol
 
 import simpy
 from simpy.events import NORMAL, EventPriority
@@ -29,7 +27,7 @@ from k8sedu.sim.grammar import format_ms
 from k8sedu.sim.scenario import SimulationError
 from k8sedu.trace import Step
 
-Events: TypeAlias = Generator[simpy.Event, Any, Any]
+type Events = Generator[simpy.Event, Any, Any]
 
 
 class ProcessError(SimulationError):

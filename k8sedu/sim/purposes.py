@@ -9,11 +9,8 @@ A model lists its lines for each purpose that it shares with another model:
 has under a different word needs no entry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum
-from typing import TypeAlias
 
 from k8sedu.language import Words
 
@@ -44,4 +41,4 @@ class Purpose(Enum):
     UNLABEL = Words("remove a node's label", "移除节点的标签")
 
 
-Purposes: TypeAlias = Mapping[Purpose, tuple[str, ...]]
+type Purposes = Mapping[Purpose, tuple[str, ...]]

@@ -5,8 +5,6 @@ outcome is "unknown", and a line gets a step only if that step can belong to no 
 This also serves the systems that record no script, such as Docker and Swarm.
 """
 
-from __future__ import annotations
-
 import warnings
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence

@@ -12,8 +12,6 @@ Left out: recording only some kinds of steps. Such a run would have a different 
 not be compared with other runs.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

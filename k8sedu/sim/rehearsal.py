@@ -7,13 +7,11 @@ A process acts after the model's events of its microsecond. Raft and etcd run th
 The other models run a line before those events, so there a process's line waits one microsecond.
 """
 
-from __future__ import annotations
-
 import inspect
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Generator, Iterable
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, NoReturn, TypeAlias
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, NoReturn
 
 import simpy
 
@@ -32,8 +30,8 @@ from k8sedu.sim.recorder import Recorder
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.step_kinds import KINDS
 
-Process: TypeAlias = Callable[[simpy.Environment, Any], Events]
-Processes: TypeAlias = Process | Iterable[Process]
+type Process = Callable[[simpy.Environment, Any], Events]
+type Processes = Process | Iterable[Process]
 
 
 class BaseControls(ABC):
@@ -164,7 +162,7 @@ def list_functions(processes: Any) -> list[Process]:
     for function in processes if is_list else [processes]:
         try:
             inspect.signature(function).bind("env", "cluster")
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             name = getattr(function, "__name__", function)
             raise ProcessError(
                 f"processes has {name!r}, expected a function with the arguments (env, cluster)."

@@ -18,8 +18,6 @@ simulate only from there. A plain run takes none and costs no more for it.
 Below, `future_us` is the first time at which a fork may differ from the run that it continues.
 """
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Callable, Iterable
 from itertools import zip_longest
@@ -250,7 +248,7 @@ class Reruns(NamedTuple):
             )
         try:
             return self.thaw(trace.parameters)
-        except (KeyError, TypeError):
+        except KeyError, TypeError:
             raise SimulationError(
                 f"this run can be played but not continued: expected the settings of"
                 f" {self.system}.simulate, but a search or a newer release of k8sedu recorded it."

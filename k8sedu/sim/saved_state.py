@@ -9,8 +9,6 @@ Left out: two copies at the same time, and state that Python does not reveal, su
 of an iterator or a thread. Such an object raises an error; it is never skipped.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable, Iterable
@@ -234,8 +232,8 @@ def _write_dict(items: dict[Any, Any], contents: dict[Any, Any]) -> None:
     # thread is reading.
     is_unchanged = (
         len(items) == len(contents)
-        and all(map(is_, items.values(), contents.values()))
-        and all(map(is_, items, contents))
+        and all(map(is_, items.values(), contents.values(), strict=False))
+        and all(map(is_, items, contents, strict=False))
     )
     if not is_unchanged:
         dict.clear(items)
@@ -308,7 +306,7 @@ def _check_generator(generator: Any, contents: list[Any]) -> None:
     if (
         position != saved_position
         or len(variables) != len(saved_variables)
-        or not all(map(is_, variables, saved_variables))
+        or not all(map(is_, variables, saved_variables, strict=False))
     ):
         raise HiddenStateError(f"the generator {generator.__qualname__} cannot be moved back")
 

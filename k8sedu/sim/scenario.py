@@ -21,8 +21,6 @@ when the model changes; the result is a `Trace`.
 Left out: loops and variables. To run a series of experiments, loop over `Scenario`s in Python.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import os

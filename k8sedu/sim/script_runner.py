@@ -10,8 +10,6 @@ keeps the line, so that its later steps and its final outcome belong to the line
 Left out: consequences. The election after `crash leader` is not a step of that line.
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sized

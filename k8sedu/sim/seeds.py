@@ -8,8 +8,6 @@ network draws the same numbers whatever the nodes do. Names are mixed in with SH
 Left out: NumPy generators; create one with `numpy.random.default_rng(derive(seed, "columns"))`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from functools import lru_cache

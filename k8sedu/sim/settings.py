@@ -7,15 +7,14 @@ bare number has the unit in its setting's name.
 Left out: checks that involve several settings or a script. Each model has its own.
 """
 
-from __future__ import annotations
-
 import math
 import re
+from annotationlib import Format
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cache, wraps
 from inspect import signature
-from typing import Any, NamedTuple, ParamSpec, TypeAlias, TypeVar
+from typing import Any, NamedTuple
 
 from k8sedu.defaults import DefaultsError, read_defaults
 from k8sedu.errors import K8sEduError, warn_user
@@ -30,9 +29,7 @@ from k8sedu.trace.frozen import short
 from k8sedu.trace.scalars import to_plain
 from k8sedu.trace.violations import warn_of_violation
 
-P = ParamSpec("P")
-GroupT = TypeVar("GroupT")
-Rule: TypeAlias = Callable[[str, Any], Any]
+type Rule = Callable[[str, Any], Any]
 """`(name, value) -> plain value`; raises a SimulationError if the value is not valid."""
 
 _UNIT = re.compile(r"(?<!_per)_(us|ms|s|seconds)(?:_min|_max)?$")
@@ -79,7 +76,7 @@ def read_value(name: str, value: Any) -> Any:
     if isinstance(value, str):
         return _read_time(name, value)
     if isinstance(value, tuple) and hasattr(value, "_fields"):
-        return type(value)(*map(read_value, value._fields, value))
+        return type(value)(*map(read_value, value._fields, value, strict=False))
     if type(value) in (tuple, list):
         return type(value)(read_value(name, item) for item in value)
     if type(value) in (dict, Frozen):
@@ -290,12 +287,12 @@ class Reader:
             raise self.error(str(error)) from None
         return values
 
-    def read_group(self, group: GroupT) -> GroupT:
+    def read_group[GroupT](self, group: GroupT) -> GroupT:
         """Return a named tuple of settings with plain, checked values."""
         fields: Any = group
         return type(group)(**self.read(fields._asdict(), fields._field_defaults))
 
-    def serves(
+    def serves[**P](
         self, *needs: Need, more: Mapping[str, Any] = Frozen(), short_ms: float = 0
     ) -> Callable[[Callable[P, Trace]], Callable[P, Trace]]:
         """Read the keywords of a `simulate` before it runs; a decorator.
@@ -311,7 +308,7 @@ class Reader:
         """
 
         def decorate(simulate: Callable[P, Trace]) -> Callable[P, Trace]:
-            parameters = signature(simulate).parameters.values()
+            parameters = signature(simulate, annotation_format=Format.STRING).parameters.values()
             defaults = {p.name: p.default for p in parameters if p.kind != p.VAR_KEYWORD}
             defaults = {**more, **defaults}
             positional = [p.name for p in parameters if p.kind == p.POSITIONAL_OR_KEYWORD]

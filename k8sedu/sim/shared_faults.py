@@ -7,8 +7,6 @@ defines the effect.
 Left out: faults that only some systems support. Network partitions are in `network_faults`.
 """
 
-from __future__ import annotations
-
 from k8sedu.language import Words
 from k8sedu.sim.grammar import NODE, UNTIL, Part
 from k8sedu.sim.kinds import Kind, Kinds

@@ -8,14 +8,10 @@ remove any one or two items.
 Source: Zeller and Hildebrandt 2002 (delta debugging); Hughes 2007 (shrinking in QuickCheck).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import combinations
-from typing import TypeAlias, TypeVar
 
-Item = TypeVar("Item")
-Attempt: TypeAlias = Callable[[tuple[Item, ...]], "tuple[Item, ...] | None"]
+type Attempt[Item] = Callable[[tuple[Item, ...]], "tuple[Item, ...] | None"]
 """A function that tries a shorter list. It returns the items that were used until something went
 wrong, or None if nothing did.
 """
@@ -24,7 +20,7 @@ PAIRS_LENGTH_MAX = 40
 """Longer lists are not searched for pairs, because the attempts grow quadratically."""
 
 
-def shrink_by_chunks(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item, ...]:
+def shrink_by_chunks[Item](best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item, ...]:
     """Leave out smaller and smaller pieces, down to single items, until every remaining item is
     needed.
 
@@ -48,7 +44,7 @@ def shrink_by_chunks(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[It
         size = max(size // 2, 1)
 
 
-def shrink_by_pairs(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item, ...]:
+def shrink_by_pairs[Item](best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item, ...]:
     """Leave out pairs of items that can only be removed together.
 
     >>> shrink_by_pairs((1, 2, -2), lambda items: items if sum(items) == 1 else None)

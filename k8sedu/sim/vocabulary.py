@@ -24,21 +24,18 @@ Systems without a vocabulary, and lines without a system, use the shared one:
 Left out: vocabularies in several languages. A scenario is the same file everywhere.
 """
 
-from __future__ import annotations
-
 import importlib
 import importlib.util
 import re
 from abc import ABC, abstractmethod
 from pkgutil import resolve_name
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 
-FaultT = TypeVar("FaultT")
 _SYSTEM = re.compile(r"[a-z]\w*(\.[a-z]\w*)*")
 _REGISTERED: dict[str, Vocabulary[Any] | str] = {}
 
 
-class Vocabulary(Protocol[FaultT]):
+class Vocabulary[FaultT](Protocol):
     """Reads and writes the lines of one system."""
 
     def read(self, text: str, /, at_us: int) -> FaultT:
@@ -52,7 +49,7 @@ class Vocabulary(Protocol[FaultT]):
         """Format the whole line, starting with `at`; `read` returns an equal fault."""
 
 
-class Shorthands(ABC, Generic[FaultT]):
+class Shorthands[FaultT](ABC):
     """A vocabulary in which one line can stand for several faults."""
 
     @abstractmethod

@@ -8,8 +8,6 @@ only took too long to measure works, and is kept.
 Left out: keeping outputs on disk, where they would become outdated. Only `watching` reuses them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace

@@ -8,8 +8,6 @@ tested like lessons.
 Left out: your own decks. To build your own deck, pass the name of its notebook file.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ reveal.js needs the steps when it starts, which is before the players do. So the
 cell's output.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ contains the player only once.
 Left out: custom themes. As everywhere in k8sedu, there is a light and a dark theme.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from html import escape

@@ -7,8 +7,6 @@ its slides whenever it opens (`fit.js`). The build opens it once, to tell the au
 Left out: splitting columns, which are scaled instead.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

@@ -8,8 +8,6 @@ A *fragment* is content that waits for a click. A *walkthrough* is an animation 
 per click; `block.clicks.answer` is the step of the sentence marked as its answer, or None.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

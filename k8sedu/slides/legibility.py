@@ -3,8 +3,6 @@
 Left out: charts and other images, whose letters a deck cannot measure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ speaker notes. It is tagged, so a screen reader finds its headings and the pictu
 Left out: several slides per page, which every print dialog offers.
 """
 
-from __future__ import annotations
-
 from importlib.resources import files
 from pathlib import Path
 from typing import Any

@@ -7,8 +7,6 @@ Left out: a narrow layout for other animations, whose steps for a phone are not 
 images other than matplotlib's, whose letters cannot be measured.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import math
@@ -63,7 +61,7 @@ def write_film_sizes(player: str) -> str:
     }
     if whole.is_walkthrough and "phone" in encoded:
         narrow = _list_scenes(decode(encoded["phone"]), stops)
-        if all(map(_can_replace, narrow, wide)):
+        if all(map(_can_replace, narrow, wide, strict=False)):
             sizes["narrow"] = measure_room(narrow)
     return json.dumps(sizes)
 

@@ -11,8 +11,6 @@ its question until a walkthrough's marked sentence, or else the last slide, adds
 Left out: video and sound, which become pictures; the build says so.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import math

@@ -8,8 +8,6 @@ Left out: the themes of reveal.js, which load fonts from the network, and its hi
 four times as large as a deck.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from importlib.util import find_spec
 from pathlib import Path

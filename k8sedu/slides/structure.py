@@ -12,8 +12,6 @@ The height of a cell is only estimated here. Later, a browser measures every sli
 Left out: the backgrounds and transitions of reveal.js, which would distract from the content.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterator, Sequence

@@ -6,8 +6,6 @@ renaming.
 Left out: data files that the code reads. After they change, change a cell or start again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cache

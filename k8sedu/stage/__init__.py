@@ -19,8 +19,6 @@ Read in this order. A folder imports only from those before it:
 The stage is part of the views: it does not import any simulation, and only receives values.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

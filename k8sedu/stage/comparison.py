@@ -1,7 +1,5 @@
 """Several runs with the verbs of one: one animation, stacked charts, and one table."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Literal
 

@@ -4,8 +4,6 @@ A system's `Explainer` chooses the steps, and words them with the captions and d
 views. This module adds the lines of the script, and shows the result. It makes no diagnosis.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from bisect import bisect_right

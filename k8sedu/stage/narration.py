@@ -3,8 +3,6 @@
 Widgets and matplotlib are imported inside the functions, because most pictures need only one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import TYPE_CHECKING

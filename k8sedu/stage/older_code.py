@@ -3,19 +3,14 @@
 Only older programs use them, through the table in `k8sedu/loading/older_paths.py`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
-from typing import TypeVar
 
 from k8sedu.stage.animation.lecture import MAX_LECTURE_STEPS
 from k8sedu.stage.scenes.emphasis import split_spans
 
-Step = TypeVar("Step")
 
-
-def most_telling(
+def most_telling[Step](
     steps: Sequence[Step], rank: Callable[[Step], int | None], *, most: int = MAX_LECTURE_STEPS
 ) -> tuple[Step, ...]:
     """Select the most important steps, in their order. Lower ranks are more important. Of two steps

@@ -1,7 +1,5 @@
 """`run.to_dataframe("script")`: what each line of the script did."""
 
-from __future__ import annotations
-
 import pandas as pd
 
 from k8sedu.sim.outcomes import describe_reason

@@ -9,11 +9,9 @@ No view needs a `title`: the verbs put it on the result. For further options, se
 `k8sedu.trace.view_options`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import fields
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol
 
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.animation.excerpts import cut_film
@@ -23,7 +21,7 @@ from k8sedu.trace import Trace
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
 
-PageTheme: TypeAlias = Literal["auto", "light", "dark"]
+type PageTheme = Literal["auto", "light", "dark"]
 DOCUMENT_FIELDS = tuple(field.name for field in fields(Document))
 """The options of a view that passes `**more` on to its `Document`."""
 
@@ -100,13 +98,6 @@ class _ChartOfService(Protocol):
     ) -> Axes: ...
 
 
-AnimationT = TypeVar("AnimationT", bound=AnimationView)
-ChartT = TypeVar("ChartT", bound=ChartView)
-WholeAnimationT = TypeVar("WholeAnimationT", bound=_WholeAnimation)
-WholeChartT = TypeVar("WholeChartT", bound=_WholeChart | _ChartOfService)
-ClusterChartT = TypeVar("ClusterChartT", bound=_ClusterChart)
-
-
 class DeclaredChart(NamedTuple):
     """A chart with the common signature, and whether its x axis is the time of the run."""
 
@@ -116,25 +107,27 @@ class DeclaredChart(NamedTuple):
     """Whether y is a measure, so that compared runs share that axis, too."""
 
 
-def animation(view: AnimationT) -> AnimationT:
+def animation[AnimationT: AnimationView](view: AnimationT) -> AnimationT:
     """Declare an animation."""
     vars(view)["as_animation"] = view
     return view
 
 
-def chart(view: ChartT) -> ChartT:
+def chart[ChartT: ChartView](view: ChartT) -> ChartT:
     """Declare a chart over time."""
     vars(view)["as_chart"] = DeclaredChart(view)
     return view
 
 
-def chart_with_scale(view: ChartT) -> ChartT:
+def chart_with_scale[ChartT: ChartView](view: ChartT) -> ChartT:
     """Declare a chart of a measure over time. It fits y to all Axes that share that axis."""
     vars(view)["as_chart"] = DeclaredChart(view, has_scale=True)
     return view
 
 
-def chart_without_time(view: WholeChartT) -> WholeChartT:
+def chart_without_time[WholeChartT: _WholeChart | _ChartOfService](
+    view: WholeChartT,
+) -> WholeChartT:
     """Declare a chart that has no time axis, and therefore no period."""
     draw: Callable[..., Axes] = view
     vars(view)["as_chart"] = DeclaredChart(draw, has_time=False)
@@ -156,7 +149,7 @@ def chart_of(view: object) -> DeclaredChart:
 # -- functions with an older signature -------------------------------------------------------------
 
 
-def whole_animation(view: WholeAnimationT) -> WholeAnimationT:
+def whole_animation[WholeAnimationT: _WholeAnimation](view: WholeAnimationT) -> WholeAnimationT:
     """Declare an animation that always shows the whole run. A period is cut from its result."""
     vars(view)["as_animation"] = add_period_options(view)
     return view
@@ -174,13 +167,15 @@ def add_period_options(film: Callable[..., Document]) -> Callable[..., Document]
     return declared
 
 
-def chart_in_microseconds(view: WholeChartT) -> WholeChartT:
+def chart_in_microseconds[WholeChartT: _WholeChart | _ChartOfService](
+    view: WholeChartT,
+) -> WholeChartT:
     """Declare a chart of the whole run whose x is in microseconds."""
     vars(view)["as_chart"] = DeclaredChart(_adapt_to_seconds(view, takes_period=False))
     return view
 
 
-def cluster_chart(view: ClusterChartT) -> ClusterChartT:
+def cluster_chart[ClusterChartT: _ClusterChart](view: ClusterChartT) -> ClusterChartT:
     """Declare a chart whose x is in microseconds, and whose period is `start_s` to `end_s`."""
     vars(view)["as_chart"] = DeclaredChart(_adapt_to_seconds(view, takes_period=True))
     return view

@@ -1,7 +1,5 @@
 """Run an experiment with every combination of settings, and collect its results in one table."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from functools import partial
 from itertools import islice

@@ -3,8 +3,6 @@
 Widgets and matplotlib are imported inside the functions, because each verb needs only one of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pkgutil import resolve_name

@@ -19,8 +19,6 @@ Read in this order:
     swarm.views.play_update(trace)
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -17,8 +17,6 @@ overcommit of 5 percent.
 Left out: the checks that produce the health indicator.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from random import Random
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The error that Swarm returns for a request that it cannot fulfill."""
 
-from __future__ import annotations
-
 from k8sedu.errors import K8sEduError
 
 

@@ -12,8 +12,6 @@ Left out: differences between the regular expressions of Go and Python. With the
 they behave the same.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import lru_cache

@@ -15,8 +15,6 @@ affinity.go, constraint.go, whitelist.go, filter.go) and scheduler.go (SelectNod
 Left out: ports of `--net=host`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from random import Random
 from typing import NamedTuple

@@ -12,8 +12,6 @@ Source: the guarantees in Docker's documentation (services, rolling updates), an
 design/task_model.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 

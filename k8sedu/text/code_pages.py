@@ -19,8 +19,6 @@ Source: https://chardet.readthedocs.io; the WHATWG Encoding Standard (labels).
 Left out: code pages outside `PAGES`, unless the detector ranks one first.
 """
 
-from __future__ import annotations
-
 import codecs
 import re
 from collections.abc import Iterator, Sequence
@@ -201,7 +199,7 @@ def page_named(name: str) -> str:
     try:
         page = codecs.lookup(label).name
         "a".encode(page)  # fails for codecs that are not for text, such as base64
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         raise TextInputError(
             f"got the encoding {name!r}, expected a name such as utf-8, cp1252, gbk or cp949"
         ) from None
@@ -258,7 +256,7 @@ def _try_decode(data: bytes, page: str) -> str:
     """Return the decoded text, or an empty string if a byte is not valid in this code page."""
     try:
         text = data.decode(page)
-    except (UnicodeError, LookupError):
+    except UnicodeError, LookupError:
         return ""
     # Some code pages decode these bytes to control characters, which no real text has.
     return "" if re.search("[\x80-\x9f]", text) else text

@@ -18,8 +18,6 @@ Left out: the marks U+200E and U+200F, which Arabic and Hebrew texts need next t
 Source: Boucher, Anderson: Trojan Source (2021); Unicode Technical Report 36.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -17,15 +17,13 @@ Left out: guessing. Ambiguous numbers are rejected (`k8sedu.text.numerals`), and
 too many or too few fields.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 import unicodedata
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from itertools import chain, islice
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import plural
@@ -70,7 +68,7 @@ _TEXT_FORMULA = re.compile(r'''(?<![^,;\t|])(?:"=""([^"\n]*)"""|="([^"\n]*)")(?=
 a number. It must fill its field. Group 1 is the value if the field is quoted, and group 2 if not.
 """
 
-Row: TypeAlias = dict[str, str]
+type Row = dict[str, str]
 
 
 class TableError(K8sEduError, ValueError):

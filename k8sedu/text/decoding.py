@@ -10,8 +10,6 @@ Source: the Unicode Standard, section 23.8 (byte-order mark).
 Left out: guessing a code page from letter frequencies.
 """
 
-from __future__ import annotations
-
 import codecs
 import re
 from collections.abc import Iterable, Iterator

@@ -5,8 +5,6 @@ and on the caller. Text that is slightly less deep is parsed, and then breaks th
 that walks it. So both are reported like any other mistake in JSON.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

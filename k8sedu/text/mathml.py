@@ -13,8 +13,6 @@ Source: MathML Core (W3C); the character names of HTML, most of which are also L
 Left out: macros, colors, labels and packages. Such a formula is shown as it was typed.
 """
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from html import escape
@@ -64,7 +62,7 @@ def mathml(tex: str, *, is_displayed: bool = False) -> str | None:
     parser = _FormulaParser(tex)
     try:
         content = parser.read_lines("")
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     start = '<math display="block">' if is_displayed else "<math>"
     return f"{start}{content}</math>"

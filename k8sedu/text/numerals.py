@@ -12,8 +12,6 @@ Source: Unicode CLDR, the number symbols of its locales.
 Left out: digit groups of sizes other than three (India), and digits of other scripts.
 """
 
-from __future__ import annotations
-
 import re
 from decimal import Decimal
 

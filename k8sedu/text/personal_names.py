@@ -10,8 +10,6 @@ Source: the Unicode Character Database (categories and names of characters).
 Left out: the spelling of languages in other scripts than Latin.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Sequence

@@ -9,8 +9,6 @@ Source: POSIX, "Shell Command Language", "Quoting"; PowerShell, "about_Quoting_R
 Left out: in cmd, a path with a variable's name between two percent signs.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 

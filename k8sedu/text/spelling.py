@@ -8,8 +8,6 @@ but synonyms, such as `ram` for memory. Callers pass these in `also`.
 Source: Python's difflib (Ratcliff and Obershelp's matching of sequences).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from difflib import get_close_matches
 from unicodedata import normalize

@@ -11,8 +11,6 @@ same template. So views do not have to guess values from words, and saved runs k
 Left out: templates with two adjacent fields, whose values could not be separated.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import cache

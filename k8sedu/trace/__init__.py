@@ -17,8 +17,6 @@ order:
     trace.where("become_leader")[0].frame.nodes.n3.term
 """
 
-from __future__ import annotations
-
 from k8sedu.trace.difference import DifferenceError, difference, patch
 from k8sedu.trace.frozen import Frozen, freeze
 from k8sedu.trace.lines import TraceFormatError, TraceValueError

@@ -3,8 +3,6 @@
 Left out: frames. The `views.table` of a system adds columns from the state of its model.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Any
 
@@ -47,6 +45,6 @@ def _build_column(values: list[Any]) -> pd.Series[Any]:
         return pd.Series(values, dtype=object)
     try:
         column: pd.Series[Any] = pd.Series(values, dtype=TYPES.get(types.pop(), "object"))
-    except (OverflowError, TypeError):  # an ID can have more than 63 bits
+    except OverflowError, TypeError:  # an ID can have more than 63 bits
         return pd.Series(values, dtype=object)
     return column

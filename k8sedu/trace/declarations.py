@@ -10,8 +10,6 @@ with a more exact type, so it costs no time and checks nothing at run time.
 Left out: the `detail` of a step, whose fields depend on the kind of the step.
 """
 
-from __future__ import annotations
-
 from typing import get_type_hints
 
 

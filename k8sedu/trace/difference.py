@@ -16,8 +16,6 @@ is written again. JSON has only one kind of sequence, so a list and a tuple with
 count as equal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

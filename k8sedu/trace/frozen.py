@@ -7,8 +7,6 @@ Left out: sets and bytes. Frames are saved as text, so they contain only None, b
 strings, tuples and `Frozen`s.
 """
 
-from __future__ import annotations
-
 from operator import itemgetter
 from typing import Any, NoReturn
 

@@ -15,11 +15,9 @@ Source: Herlihy and Wing 1990; Wing and Gong 1993 (the search); Lowe 2017 (cachi
 Left out: operations on several keys at once.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Sequence
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.trace.run import Trace
 
@@ -45,7 +43,7 @@ class Operation(NamedTuple):
         return f"{request} → {self.answer or 'nothing'}"
 
 
-Model: TypeAlias = Callable[[str, Operation], tuple[str, str]]
+type Model = Callable[[str, Operation], tuple[str, str]]
 """What a single store does: from a key's value, at first "", and an operation, it returns the new
 value and the answer.
 """

@@ -10,8 +10,6 @@ Differences keep a file of 200 steps smaller than one photograph, so only a file
 with .gz is compressed.
 """
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import json
@@ -145,7 +143,7 @@ def encode_canonical(value: object, where: str) -> bytes:
     """
     try:
         return _sorting_encoder.encode(value).encode() + b"\n"
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         # The error of `json` does not say where the value is; this check does.
         check_value(value, where)
         raise

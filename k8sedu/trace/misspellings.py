@@ -5,8 +5,6 @@ own kinds of steps. So `Trace.where` only warns: if a known name is similar, or 
 records that kind.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Read the moments that users give to the verbs of a run: 1500, "1.5s", or one of its steps."""
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left
 from collections.abc import Mapping, Sequence

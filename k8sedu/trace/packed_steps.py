@@ -1,7 +1,5 @@
 """Steps whose frames are compressed. A frame takes about ten times the memory of its step."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar

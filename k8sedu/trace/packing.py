@@ -4,14 +4,12 @@ Consecutive frames repeat most of their contents, so a pack of them takes a few 
 memory. Packs never leave the process that has made them.
 """
 
-from __future__ import annotations
-
 import pickle
 import zlib
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from itertools import chain
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from k8sedu.host.gc_pauses import pause_gc
 
@@ -20,10 +18,8 @@ PACK_LENGTH = 128
 OPEN_PACKS = 4
 """The number of packs that stay unpacked after they were read."""
 
-ValueT = TypeVar("ValueT")
 
-
-class PackedList(Sequence[ValueT], Generic[ValueT]):
+class PackedList[ValueT](Sequence[ValueT]):
     """An immutable list whose beginning is compressed. Reading a value from there gives a copy.
 
     >>> numbers = PackedList.of(range(300), plain=10)

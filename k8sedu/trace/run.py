@@ -8,8 +8,6 @@ Left out: an index for actors and details. `where` remembers the steps of each k
 asked for, and searches these.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import stat
@@ -28,7 +26,6 @@ from typing import (
     Literal,
     NoReturn,
     SupportsIndex,
-    TypeAlias,
     overload,
 )
 
@@ -63,7 +60,7 @@ class TraceStepError(K8sEduError, LookupError):
     """Raised if the trace does not have the requested step."""
 
 
-Moment: TypeAlias = Duration | Step
+type Moment = Duration | Step
 """Milliseconds, a time with a unit such as "1.5s", a timedelta, or a step of the run."""
 
 
@@ -167,7 +164,7 @@ class Trace:
             return step
         try:
             return self.steps[step]
-        except (IndexError, TypeError):
+        except IndexError, TypeError:
             raise TraceStepError(
                 f"step {step} is not in the trace, expected 0 to {len(self) - 1}."
             ) from None

@@ -3,11 +3,9 @@
 Neither library is imported: their values are recognized by their attributes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import timedelta
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 
 class NumPyValue(Protocol):
@@ -21,15 +19,15 @@ class NumPyValue(Protocol):
         """Return it as Python's own values."""
 
 
-Integer: TypeAlias = int | NumPyValue
+type Integer = int | NumPyValue
 """A whole number, from Python or NumPy."""
-Number: TypeAlias = float | NumPyValue
+type Number = float | NumPyValue
 """A number, from Python or NumPy."""
-Amount: TypeAlias = Number | str
+type Amount = Number | str
 """An amount of a resource: a number, or a text with a unit such as "250m"."""
-Duration: TypeAlias = Number | str | timedelta
+type Duration = Number | str | timedelta
 """A text such as "10s", a timedelta, or a number: milliseconds, unless the name has a unit."""
-DurationRange: TypeAlias = Duration | Sequence[Duration]
+type DurationRange = Duration | Sequence[Duration]
 """A time, or a minimum and a maximum."""
 
 

@@ -8,15 +8,13 @@ A line without an effect may still have a step, so that saved runs can be forked
 step (`Script.is_futile`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
-from typing import Final, Literal, NamedTuple, TypeAlias, overload
+from typing import Final, Literal, NamedTuple, overload
 
 from k8sedu.trace.frozen import Frozen
 
-OutcomeName: TypeAlias = Literal["done", "no effect", "refused", "waiting", "unknown"]
+type OutcomeName = Literal["done", "no effect", "refused", "waiting", "unknown"]
 DONE: Final = "done"
 NO_EFFECT: Final = "no effect"
 REFUSED: Final = "refused"

@@ -9,8 +9,6 @@ Programs".
 Left out: operations without an answer, and long histories, since the search is exponential.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from k8sedu.trace.linearizability import Operation, execute

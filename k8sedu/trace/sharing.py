@@ -5,15 +5,11 @@ parts of the previous one. This saves time and memory, and makes frames fast to 
 unchanged parts are the same objects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import Any, Generic, TypeVar
-
-PartT = TypeVar("PartT")
+from typing import Any
 
 
-class Shared(Generic[PartT]):
+class Shared[PartT]:
     """Parts of one kind, each stored under a name. `get` costs only one comparison if nothing has
     changed.
 

@@ -1,7 +1,5 @@
 """One event of a run, with the state of the model after it."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError

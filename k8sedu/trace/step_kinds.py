@@ -5,8 +5,6 @@ The systems in `_FAULT_MODULES` add the steps that their faults declare. A searc
 missing here gets a false warning, so `tests/trace/test_step_kinds.py` compares the lists with runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from pkgutil import resolve_name
 

@@ -4,8 +4,6 @@ and its kinds of steps.
 Left out: what the steps mean. Only the views of a system know that.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from html import escape

@@ -5,18 +5,16 @@ Each system has one table, in its file `verbs.py`. The table names its functions
 depends on no view, and asking for a table does not load matplotlib.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Hashable, Mapping
 from pkgutil import resolve_name
-from typing import Any, Literal, NamedTuple, Protocol, TypeAlias
+from typing import Any, Literal, NamedTuple, Protocol
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.loading.suggestions import did_you_mean, expected
 from k8sedu.trace.view_options import options_of
 
-Form: TypeAlias = Literal["animation", "chart", "table", "graph", "lab"]
+type Form = Literal["animation", "chart", "table", "graph", "lab"]
 
 VERB_OF: Mapping[Form, str] = {
     "animation": "play",

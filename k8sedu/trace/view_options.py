@@ -1,11 +1,7 @@
 """The options that a view takes besides those of its verb. A view declares them with `takes`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
-from typing import NamedTuple, TypeVar
-
-ViewT = TypeVar("ViewT", bound=Callable[..., object])
+from typing import NamedTuple
 
 
 class Options(NamedTuple):
@@ -17,7 +13,7 @@ class Options(NamedTuple):
     """Those that our labs use. They are accepted, but no error message lists them."""
 
 
-def takes(
+def takes[ViewT: Callable[..., object]](
     *names: str, required: Collection[str] = (), unlisted: Collection[str] = ()
 ) -> Callable[[ViewT], ViewT]:
     """Declare the options of a view; a decorator.

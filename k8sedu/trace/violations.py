@@ -1,7 +1,5 @@
 """The warning about a run that has stopped early, at a violated invariant."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.errors import ViolationWarning, warn_user

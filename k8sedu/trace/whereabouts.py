@@ -4,8 +4,6 @@
 The run itself is searched, so a suggested call works for it, and a new table needs nothing here.
 """
 
-from __future__ import annotations
-
 import re
 import warnings
 from contextlib import suppress

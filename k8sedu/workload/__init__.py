@@ -16,8 +16,6 @@ Read in this order:
     cell = workload.make(Random(7))
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

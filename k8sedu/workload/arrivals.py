@@ -10,8 +10,6 @@ fifth of the work requests less than a tenth of a core) and a few large ones.
 Left out: usage below the request, and daily cycles.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 

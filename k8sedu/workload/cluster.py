@@ -7,8 +7,6 @@ down, a task that is already running, a request that does not fit. It makes no s
 Left out: the start of tasks. A placed task runs immediately.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

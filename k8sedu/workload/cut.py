@@ -7,8 +7,6 @@ the docstring of each function says what changes.
 Left out: choosing a typical part of the trace. These functions keep the first machines and jobs.
 """
 
-from __future__ import annotations
-
 from k8sedu.workload.jobs import Job, Workload, WorkloadError
 
 

@@ -7,8 +7,6 @@ result would be a table of zeros that does not reveal the mistake.
 Left out: ports, volumes and other requirements of individual managers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.text.spelling import nearest

@@ -3,8 +3,6 @@
 A manager adds its own values in a field `more`, which its own declaration describes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Annotated, Any, Protocol
 

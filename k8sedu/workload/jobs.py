@@ -9,8 +9,6 @@ shows the effect.
 Left out: jobs with different tasks (Borg allows overrides), and dependencies between jobs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 

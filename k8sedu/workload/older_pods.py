@@ -6,8 +6,6 @@ steps, and the step `create`.
 Left out: the owners, labels and rules in a run that was stored without its manifests.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

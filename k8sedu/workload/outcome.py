@@ -19,8 +19,6 @@ NSDI 2011; Jain, Chiu, Hawe 1984.
 Left out: actual usage. Requests count as used.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import NamedTuple
 

@@ -9,8 +9,6 @@ Left out: a Pod that is bound to a node which is already unreachable. No step re
 counts as pending until the node is back.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 

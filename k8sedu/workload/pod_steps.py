@@ -14,8 +14,6 @@ Tables and charts need only the first correction. The animation reads the Pods f
 which have them on the right node, and needs the other two.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """What a run of kube-scheduler records of a Pod's manifest, in its parameter `pods`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

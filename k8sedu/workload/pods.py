@@ -5,8 +5,6 @@ by its key, `namespace/name`. The parameter `pods` has what all Pods of a task s
 labels and the scheduling rules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

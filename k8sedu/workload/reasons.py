@@ -4,8 +4,6 @@ A run stores the reason as text. Views parse it with the same templates (`k8sedu
 so they can show it in both languages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.text.templates import values_of

@@ -8,8 +8,6 @@ than a third.
 Left out: port numbers and other individual resources; managers that need them keep a separate set.
 """
 
-from __future__ import annotations
-
 import re
 from fractions import Fraction
 from operator import add, sub
@@ -83,11 +81,11 @@ class Resources(NamedTuple):
 
     def plus(self, other: Resources) -> Resources:
         """Return the sum."""
-        return Resources(*map(add, self, other))
+        return Resources(*map(add, self, other, strict=False))
 
     def minus(self, other: Resources) -> Resources:
         """Return the difference, which can be negative."""
-        return Resources(*map(sub, self, other))
+        return Resources(*map(sub, self, other, strict=False))
 
     def times(self, count: int) -> Resources:
         """Return the amount for `count` tasks."""

@@ -2,8 +2,6 @@
 `homework release controllers --check` tries them.
 """
 
-from __future__ import annotations
-
 PODS = """
 def reconcile_pods(shop, api):
     wanted = [f"{{shop['metadata']['name']}}-{{number}}" for number in range(shop["spec"]["size"])]

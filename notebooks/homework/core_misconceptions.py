@@ -2,8 +2,6 @@
 `homework release core --check` tries them.
 """
 
-from __future__ import annotations
-
 SIDE = """
 def winning_side(size, sides):
     return next((at for at, count in enumerate(sides) if {wins}), None)

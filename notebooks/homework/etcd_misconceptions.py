@@ -2,8 +2,6 @@
 `homework release etcd --check` tries them.
 """
 
-from __future__ import annotations
-
 NUMBERS = """
 def numbers(lines):
     revision, found, gone = 1, {{}}, {{}}

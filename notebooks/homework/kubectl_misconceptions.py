@@ -2,8 +2,6 @@
 `homework release kubectl --check` tries them.
 """
 
-from __future__ import annotations
-
 SESSION = """
 import json
 

@@ -2,8 +2,6 @@
 `homework release managers --check` tries them.
 """
 
-from __future__ import annotations
-
 SCORE = """
 def score(free, request, capacity):
     before = [have / whole for have, whole in zip(free, capacity)]

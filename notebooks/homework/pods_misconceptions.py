@@ -2,8 +2,6 @@
 `homework release pods --check` tries them.
 """
 
-from __future__ import annotations
-
 PROBED = """
 scene = given["q1"]
 slowest, busy, port = scene["starts"][1], scene["busy"], scene["port"]

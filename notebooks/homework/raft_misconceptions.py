@@ -2,8 +2,6 @@
 `homework release raft --check` tries them.
 """
 
-from __future__ import annotations
-
 SCHEDULE_HEAD = """
 f = given["q6"]["forgetful"]
 p, q = [name for name in ("n1", "n2", "n3") if name != f]

@@ -2,8 +2,6 @@
 `homework release scaling --check` tries them.
 """
 
-from __future__ import annotations
-
 SUM = """
 rule, counts = given["q1"], []
 for pods, uses in rule["seen"]:

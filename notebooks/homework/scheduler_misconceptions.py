@@ -2,8 +2,6 @@
 `homework release scheduler --check` tries them.
 """
 
-from __future__ import annotations
-
 REASONS = """
 def reasons(pod, node):
     def bears(toleration, taint):

@@ -2,8 +2,6 @@
 `homework release services --check` tries them.
 """
 
-from __future__ import annotations
-
 WALK = """
 from ipaddress import ip_address, ip_network
 

@@ -2,8 +2,6 @@
 `homework release shop --check` tries them.
 """
 
-from __future__ import annotations
-
 VALUES = 'shop = given["shop"]\n'
 TEMPLATES = {
     "q1": """

@@ -2,8 +2,6 @@
 `homework release whole_raft --check` tries them. Each edits the reference solution.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -2,8 +2,6 @@
 `homework release workloads --check` tries them.
 """
 
-from __future__ import annotations
-
 LIMITS = """
 def limits(replicas, max_surge, max_unavailable):
     def pods(value, up):

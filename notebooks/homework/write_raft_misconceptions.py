@@ -2,8 +2,6 @@
 `homework release write_raft --check` tries them.
 """
 
-from __future__ import annotations
-
 VOTE = """
 def on_request_vote(server, request):
     if request.term < server.current_term:

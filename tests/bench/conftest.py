@@ -10,8 +10,6 @@ bench`. Its assertions are removed, because ratios of short times mean nothing: 
 only shows that the code still runs.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 from collections.abc import Iterator

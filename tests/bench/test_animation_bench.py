@@ -4,8 +4,6 @@ Building is what `play` does: it draws and encodes the forms for a page and for 
 for a phone is drawn later, when a page is written.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

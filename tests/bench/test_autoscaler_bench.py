@@ -2,8 +2,6 @@
 only waits.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -5,8 +5,6 @@ A bare pass compares the free room of every machine with a request, subtracts it
 machine: the least that a scheduler does if it looks at all machines.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from functools import partial

@@ -5,8 +5,6 @@ A search needs about a hundred runs. A run builds a cluster and has fifteen writ
 creates and deletes a Pod.
 """
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from random import Random

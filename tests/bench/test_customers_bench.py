@@ -1,7 +1,5 @@
 """Measure customers and their table against the naive twin, which has no rules and no record."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

@@ -4,8 +4,6 @@ bytes, and the store itself with fewer keys.
 Garbage collection stays enabled, as in a notebook.
 """
 
-from __future__ import annotations
-
 import random
 import time
 import tracemalloc

@@ -3,8 +3,6 @@
 Python has no CRC-32C in C, so the checksum takes most of the time for a log.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 from pathlib import Path

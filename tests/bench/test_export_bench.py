@@ -1,7 +1,5 @@
 """Measure what an export costs, compared with a line chart and with a still."""
 
-from __future__ import annotations
-
 import tracemalloc
 from functools import cache
 from statistics import mean, median

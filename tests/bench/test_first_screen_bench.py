@@ -2,8 +2,6 @@
 touches it. The baseline is the time that passes.
 """
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Deriving the grades of a class takes time in proportion to its size."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -4,8 +4,6 @@ and similar tools start.
 The CPU time of all processes counts, in SimPy timeouts that are sampled while they run.
 """
 
-from __future__ import annotations
-
 import compileall
 import json
 import os

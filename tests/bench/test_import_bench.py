@@ -1,7 +1,5 @@
 """Measure the time before a user's first line runs."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from functools import partial

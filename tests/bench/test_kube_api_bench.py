@@ -2,8 +2,6 @@
 the same model of etcd, and the server itself with fewer Pods.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable

@@ -2,8 +2,6 @@
 waits.
 """
 
-from __future__ import annotations
-
 import gc
 from functools import partial
 from typing import Any

@@ -6,8 +6,6 @@ conditions, managed fields, and many common images. Garbage collection is disabl
 because it would dominate the result.
 """
 
-from __future__ import annotations
-
 import json
 import tracemalloc
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Measure iptables mode: creating the table, changing one Service, and following a packet."""
 
-from __future__ import annotations
-
 from random import Random
 from statistics import median
 from typing import Any

@@ -2,8 +2,6 @@
 depend on the number of Services.
 """
 
-from __future__ import annotations
-
 import itertools
 import time
 from random import Random

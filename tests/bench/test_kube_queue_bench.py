@@ -2,8 +2,6 @@
 to moving the same Pods.
 """
 
-from __future__ import annotations
-
 import heapq
 from typing import Any
 

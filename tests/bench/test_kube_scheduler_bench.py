@@ -5,8 +5,6 @@ A pass compares CPU, memory and Pods of every node with a request, subtracts it,
 by the capacity, and selects the best node: the minimum for any scheduler that checks all nodes.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """Measure the memory that each core lab adds to its process when it runs to its limit."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

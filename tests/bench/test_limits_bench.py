@@ -1,7 +1,5 @@
 """Measure how soon input beyond a limit is refused."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from functools import partial

@@ -3,8 +3,6 @@
 The baselines are the same deck without Python, and an action in the same lab on a live page.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

@@ -4,8 +4,6 @@ ready, and responds: on a laptop, and on a slow phone.
 The baselines are a page with only Pyodide, a plain page on the same slow phone, and CPython.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import time

@@ -3,8 +3,6 @@
 An action includes everything that Python does for it: simulating, drawing and encoding.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The sequence diagram costs at most twice the run's default animation."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Callable
 from contextlib import redirect_stdout

@@ -1,7 +1,5 @@
 """Measure the time and the size of an animation as PDF and as PPTX, for each page."""
 
-from __future__ import annotations
-
 import io
 from typing import Any
 

@@ -4,8 +4,6 @@ The baseline moves as many SVG circles as there are messages in flight. It runs 
 between the player's frames.
 """
 
-from __future__ import annotations
-
 import statistics
 from pathlib import Path
 from typing import Any

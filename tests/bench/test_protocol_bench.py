@@ -1,7 +1,5 @@
 """Measure the exhaustive search beside a bare search that is written for one protocol."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Measure Raft's events and the film of an election in SimPy timeouts."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

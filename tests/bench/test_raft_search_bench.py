@@ -4,8 +4,6 @@ bare loop over the same servers.
 The search also chooses the actions and checks all promises after each, so it can never reach 1.
 """
 
-from __future__ import annotations
-
 import time
 from collections import deque
 

@@ -1,7 +1,5 @@
 """Measure how the cost of a scheduler's run, and of its player, grows with the cluster."""
 
-from __future__ import annotations
-
 import io
 from contextlib import redirect_stdout
 from functools import partial

@@ -1,7 +1,5 @@
 """Compare grading a notebook of `shop` with simulating its trials, which no grader can avoid."""
 
-from __future__ import annotations
-
 import os
 from itertools import count
 

@@ -1,7 +1,5 @@
 """Measure the edit loop of a deck: what `--watch` does after a word has changed."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Compare a sweep on two cores with a plain loop, and measure how its memory grows."""
 
-from __future__ import annotations
-
 import sys
 from functools import partial
 from itertools import product

@@ -1,7 +1,5 @@
 """Measure what people wait for: a run with its chart or player, compared with a line chart."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Callable
 from contextlib import redirect_stdout

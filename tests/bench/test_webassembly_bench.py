@@ -1,7 +1,5 @@
 """Measure the processor time of a job in WebAssembly."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -2,8 +2,6 @@
 row claims.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

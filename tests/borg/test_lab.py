@@ -1,7 +1,5 @@
 """Tests for the laboratory: an action only changes what follows it, and can be undone."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

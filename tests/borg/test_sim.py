@@ -2,8 +2,6 @@
 fail, and duplicate tasks are soon stopped.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A real browser for tests, a page that must not use the network, and a real JupyterLab."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import os
@@ -232,7 +230,7 @@ def starts_answering(url: str, server: subprocess.Popen[bytes]) -> bool:
             urllib.request.urlopen(f"{url}/api", timeout=60).close()
         except urllib.error.HTTPError as refusal:
             refusal.close()  # a hub's proxy answers before the hub, and Python warns of open errors
-        except (urllib.error.URLError, http.client.HTTPException, ConnectionError, TimeoutError):
+        except urllib.error.URLError, http.client.HTTPException, ConnectionError, TimeoutError:
             pass
         else:
             return True

@@ -2,8 +2,6 @@
 browser itself is in tests/conftest.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Firefox for tests."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager

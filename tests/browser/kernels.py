@@ -11,8 +11,6 @@ The file contains three programs: the process that is copied (`serve`), the comm
 spec (`start`), and the module.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

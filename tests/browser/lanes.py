@@ -2,8 +2,6 @@
 shapes that belong together, and each kind of control. `operations` is a film with named steps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

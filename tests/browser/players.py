@@ -1,7 +1,5 @@
 """A player in a page without a kernel, for tests that act as its reader and as its Python."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """The player says what it shows, follows the display settings, and passes axe-core."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path

@@ -2,8 +2,6 @@
 default settings, and for saved lessons without the extension.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator

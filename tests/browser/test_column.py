@@ -1,7 +1,5 @@
 """The column beside a lab: its controls, its task card, and its notice."""
 
-from __future__ import annotations
-
 import pytest
 
 from browser.lanes import CONTROLS, lanes

@@ -2,8 +2,6 @@
 real JupyterLab on a laptop and on a live page on a phone. The moves come from the lesson's source.
 """
 
-from __future__ import annotations
-
 import ast
 import os
 import re

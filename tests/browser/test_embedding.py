@@ -1,7 +1,5 @@
 """A saved animation inside someone else's page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

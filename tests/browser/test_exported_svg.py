@@ -1,7 +1,5 @@
 """Chromium plays an animated SVG as the video of the same animation does."""
 
-from __future__ import annotations
-
 import base64
 import io
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests for the first screen of the course, as a page without a kernel."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

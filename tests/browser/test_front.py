@@ -1,7 +1,5 @@
 """Tests for the first screen of the site."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

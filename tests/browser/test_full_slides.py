@@ -1,7 +1,5 @@
 """Slides that are too full are split or scaled, and lose nothing in HTML, PDF or PPTX."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A picture in a homework notebook follows the theme of the page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from io import BytesIO
 

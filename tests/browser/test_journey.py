@@ -1,7 +1,5 @@
 """A station of a Pod's journey opens its own picture, also without a kernel."""
 
-from __future__ import annotations
-
 import pytest
 from support.applications import SHOP
 

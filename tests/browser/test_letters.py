@@ -2,8 +2,6 @@
 laptop. Pictures are measured while each question is open, and again after the tasks are solved.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

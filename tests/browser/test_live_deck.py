@@ -1,7 +1,5 @@
 """A lecturer answers "what if?" in a deck from a USB stick, with real keys and clicks."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A long run in a real JupyterLab, with its kernel and after it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

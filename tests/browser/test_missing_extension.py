@@ -1,7 +1,5 @@
 """A Jupyter server that lacks a widget extension says so, as on many JupyterHubs."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import sys

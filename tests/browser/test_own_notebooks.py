@@ -1,7 +1,5 @@
 """Decks and pages from a lecturer's own notebook, in a browser without a network."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Iterator

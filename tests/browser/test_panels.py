@@ -1,7 +1,5 @@
 """Pictures that are too wide for a telephone, in the layout that their views give them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """A deck as PDF and as PPTX: each page shows the step that it should."""
 
-from __future__ import annotations
-
 import base64
 import io
 import re

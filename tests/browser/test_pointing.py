@@ -1,7 +1,5 @@
 """Pointing at shapes, choosing them, and moving those that are handles."""
 
-from __future__ import annotations
-
 import pytest
 
 from browser.chromium import Watched

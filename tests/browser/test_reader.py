@@ -2,8 +2,6 @@
 only its own unchanged cells run by themselves.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -2,8 +2,6 @@
 say what to do.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests for a page that stores equal animations once."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The scrubber on a time axis and with named steps, the curtain, and playing to a consequence."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from io import BytesIO
 

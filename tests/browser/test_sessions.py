@@ -1,7 +1,5 @@
 """Test that a laboratory continues the next day, in a real JupyterLab."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A walkthrough below a question: all formats begin its answer at the same sentence."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

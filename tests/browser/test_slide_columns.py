@@ -1,7 +1,5 @@
 """A rule and its picture share a slide, with legible labels, in HTML, PDF and PPTX."""
 
-from __future__ import annotations
-
 from itertools import combinations
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A slide shows a page that is too large for a `data:` address."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The steps of an animation are reveal.js's state, whichever window or device changes it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

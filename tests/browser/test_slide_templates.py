@@ -1,7 +1,5 @@
 """A deck in a PowerPoint template: its placeholders, its fonts and its content area."""
 
-from __future__ import annotations
-
 import zipfile
 from pathlib import Path
 from typing import Any

@@ -2,8 +2,6 @@
 notices what the reader does, and a lesson continues the next day.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

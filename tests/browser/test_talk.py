@@ -1,7 +1,5 @@
 """A cell's player on a slide of someone else's reveal.js deck."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The command prompt of a lab, with its history and scrollback."""
 
-from __future__ import annotations
-
 import pytest
 
 from browser.chromium import Watched

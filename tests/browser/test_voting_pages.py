@@ -1,7 +1,5 @@
 """Tests for the pages of a poll in a real browser: the phone's and the projector's."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A reader goes through a walkthrough by keys, by a clicker and by touch."""
 
-from __future__ import annotations
-
 import pytest
 
 from browser.players import PLAYER, at_rest, playing

@@ -1,7 +1,5 @@
 """A student's visit to a lesson, in JupyterLab or on a live page."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from typing import Any

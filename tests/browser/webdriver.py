@@ -4,8 +4,6 @@ versions of Firefox and WebKit.
 Source: https://www.w3.org/TR/webdriver2/, sections 8, 13 and 15.
 """
 
-from __future__ import annotations
-
 import json
 import urllib.request
 from typing import Any

@@ -4,8 +4,6 @@ Debian's package `webkit2gtk-driver` has its driver, and needs a screen: Xvfb is
 monitor.
 """
 
-from __future__ import annotations
-
 import os
 import socket
 import subprocess

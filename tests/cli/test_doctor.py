@@ -1,7 +1,5 @@
 """Tests for `k8sedu doctor`."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

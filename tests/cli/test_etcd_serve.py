@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import http.client
 import json
 import os
@@ -116,7 +114,7 @@ def test_kill_9_loses_nothing(tmp_path: Path, members: str) -> None:
                     killer.start()
                 answer = post(url, "kv/put", {"key": b64("n"), "value": b64(str(acknowledged + 1))})
                 acknowledged, revision = acknowledged + 1, int(answer["header"]["revision"])
-        except (OSError, http.client.HTTPException, ValueError):
+        except OSError, http.client.HTTPException, ValueError:
             killer.join()
         finally:
             process.kill()

@@ -1,7 +1,5 @@
 """Tests for `k8sedu figures`."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

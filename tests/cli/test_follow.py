@@ -1,7 +1,5 @@
 """`k8sedu follow` prints a verdict, and its exit code says whether that verdict fails."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

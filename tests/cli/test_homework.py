@@ -1,7 +1,5 @@
 """Tests for `k8sedu homework …`: a semester from release to export, and every invalid call."""
 
-from __future__ import annotations
-
 import csv
 import json
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for reading the files of `k8sedu kube schedule` and `k8sedu kube route`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests with dumps from older releases, plugins and programs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -2,8 +2,6 @@
 a real control plane.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 import threading

@@ -1,7 +1,5 @@
 """Tests for `k8sedu kube run` against a scripted API server: roles, failures and proxies."""
 
-from __future__ import annotations
-
 import base64
 import gc
 import json

@@ -1,7 +1,5 @@
 """Tests for the output, the files and the exit codes of `k8sedu kube schedule`."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for `k8sedu kube schedule` with Pods that are rejected before scheduling."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

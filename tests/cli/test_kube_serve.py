@@ -1,7 +1,5 @@
 """`k8sedu kube serve` prints lines that work when pasted, and keeps its files to its owner."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

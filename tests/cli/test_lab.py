@@ -1,7 +1,5 @@
 """Tests for `k8sedu lab`."""
 
-from __future__ import annotations
-
 import importlib.util
 import json
 import os

@@ -1,7 +1,5 @@
 """`k8sedu lesson` builds the example of the manual, and no output of it shows an answer."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

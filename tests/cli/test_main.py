@@ -1,7 +1,5 @@
 """Tests for the command line as a whole: exit codes, messages and speed."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

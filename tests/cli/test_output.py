@@ -1,7 +1,5 @@
 """No command replaces an input, or a file that it did not write."""
 
-from __future__ import annotations
-
 import shutil
 import zipfile
 from collections.abc import Iterator

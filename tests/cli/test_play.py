@@ -1,7 +1,5 @@
 """Tests for `k8sedu play`: every type of input, and an error for every invalid file."""
 
-from __future__ import annotations
-
 import importlib
 import json
 from pathlib import Path

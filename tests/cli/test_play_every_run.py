@@ -1,7 +1,5 @@
 """Every type of run can be saved and played with `k8sedu play`."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Iterator
 from importlib import import_module

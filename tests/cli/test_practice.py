@@ -1,7 +1,5 @@
 """Tests for `k8sedu practice`. The tasks themselves are tested in `tests/course/practice`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

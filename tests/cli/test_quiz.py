@@ -1,7 +1,5 @@
 """`k8sedu quiz`: its files, and the seed that keeps a key secret and valid."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

@@ -2,8 +2,6 @@
 with its position.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import re

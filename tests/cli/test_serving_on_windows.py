@@ -1,7 +1,5 @@
 """Tests for Ctrl-C on a simulated Windows (`support/windows.py`)."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

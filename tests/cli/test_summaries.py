@@ -1,7 +1,5 @@
 """Tests for the lists of commands: they are true, and they import no command."""
 
-from __future__ import annotations
-
 import importlib
 import os
 import pkgutil

@@ -1,7 +1,5 @@
 """Tests for `k8sedu vote`."""
 
-from __future__ import annotations
-
 import json
 import signal
 import subprocess

@@ -4,8 +4,6 @@ Additions break no program, so they are never reported: a new name, a new argume
 new command or flag. `tuples.py` reports a named tuple with another field.
 """
 
-from __future__ import annotations
-
 import ast
 import dis
 import importlib

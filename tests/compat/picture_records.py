@@ -1,7 +1,5 @@
 """Describe animations, charts and tables as lines of text that are the same on every machine."""
 
-from __future__ import annotations
-
 import dataclasses
 import hashlib
 from collections.abc import Iterator, Mapping, Sequence

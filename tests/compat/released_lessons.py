@@ -3,8 +3,6 @@
 Run `python tests/compat/released_lessons.py VERSION NOTEBOOKS` with the release's `notebooks/`.
 """
 
-from __future__ import annotations
-
 import json
 import lzma
 import sys

@@ -2,8 +2,6 @@
 file's path to its result.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any, NamedTuple

@@ -16,8 +16,6 @@ A line that an earlier release already has is not repeated, because all releases
 This file imports k8sedu only inside functions, so that it can describe the code of any commit.
 """
 
-from __future__ import annotations
-
 import ast
 import importlib
 import inspect
@@ -99,7 +97,7 @@ def _signature(function: Any, skip: int) -> str:
     """Return a signature without annotations, or nothing if Python cannot determine it."""
     try:
         parameters = list(inspect.signature(function).parameters.values())
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return ""
     if skip and parameters and parameters[0].kind != inspect.Parameter.VAR_POSITIONAL:
         del parameters[0]

@@ -4,8 +4,6 @@ The checks of an edition are frozen, but the models that they run are not. `--ac
 here.
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator
 from functools import cache

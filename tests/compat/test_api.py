@@ -2,8 +2,6 @@
 `removed.txt` says why not, and the comparison finds each incompatible change.
 """
 
-from __future__ import annotations
-
 import importlib
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Tests that every released edition of the course's assignments is still in the package."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import runpy

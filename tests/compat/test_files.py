@@ -2,8 +2,6 @@
 same result.
 """
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import gzip

@@ -1,7 +1,5 @@
 """Tests for a course that began with an earlier release and continues with this one."""
 
-from __future__ import annotations
-
 import csv
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that a released lesson keeps working after a student or a lecturer has edited it."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

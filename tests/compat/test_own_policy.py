@@ -1,7 +1,5 @@
 """An admission policy written for 0.3.0, which knew no subresources, keeps working."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.api.objects import Pod

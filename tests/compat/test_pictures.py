@@ -4,8 +4,6 @@ The files in pictures/ were recorded from this package, so they show a change, n
 README.md explains how to accept a change. What their animations say is in tests/transcripts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import cache, partial
 from pathlib import Path

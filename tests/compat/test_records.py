@@ -1,7 +1,5 @@
 """Tests that the stored records of grades keep their meaning. They need no sandbox."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import json
@@ -47,7 +45,7 @@ def test_a_record_gives_the_same_results(record: Path, answers: Answers) -> None
     """Every stored name of a fact, decision, remark or status is still understood."""
     results = Store(shutil.copytree(record.parent, Path("grades.results"))).latest()
     # A status is a plain string, so reading an unknown one raises no error.
-    assert {result.status for result in results} <= set(get_args(Status))
+    assert {result.status for result in results} <= set(get_args(Status.__value__))
     answers.compare(record, {result.student: summarize_result(result) for result in results})
 
 

@@ -4,8 +4,6 @@ The digests were recorded from this package, so they show a change, not a mistak
 change a run, follow README.md, and replace its digest here.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

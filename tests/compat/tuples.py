@@ -10,8 +10,6 @@ fixed length. The numbers are the lengths of these tuples, in the order of the a
 Settings are left out, because they take keywords and may gain fields.
 """
 
-from __future__ import annotations
-
 import ast
 import importlib
 import inspect

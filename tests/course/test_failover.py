@@ -1,7 +1,5 @@
 """Multi-Paxos is correct, and its elections differ from Raft's as the lesson on Paxos says."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import protocol

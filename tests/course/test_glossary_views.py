@@ -1,7 +1,5 @@
 """The Chinese pictures, labs and menus of the core path use the words of its lessons."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

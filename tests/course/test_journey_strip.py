@@ -1,7 +1,5 @@
 """Each core lesson opens with the journey, and with its own station lit."""
 
-from __future__ import annotations
-
 import base64
 import re
 

@@ -1,7 +1,5 @@
 """Tests for the numbers and file names of the lessons."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

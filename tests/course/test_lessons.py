@@ -1,7 +1,5 @@
 """Tests for the functions that lessons call."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -2,8 +2,6 @@
 right targets.
 """
 
-from __future__ import annotations
-
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from typing import Any
 

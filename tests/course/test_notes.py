@@ -2,8 +2,6 @@
 in docs/ is up to date.
 """
 
-from __future__ import annotations
-
 import doctest
 import re
 from pathlib import Path

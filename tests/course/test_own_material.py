@@ -1,7 +1,5 @@
 """A lecturer's pictures and formulas reach the notebook, the cards, the student and the site."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The model agrees with the recordings of a real etcd, and the charts show both."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from math import sqrt
 from statistics import mean, stdev

@@ -1,7 +1,5 @@
 """The reference pages cite their sources, and the lessons' links reach them."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The source of a lesson becomes cells and steps, and a mistake in it is named with its line."""
 
-from __future__ import annotations
-
 import re
 import traceback
 from itertools import cycle

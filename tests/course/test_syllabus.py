@@ -1,7 +1,5 @@
 """Tests for the syllabus: the table, the folder and the documents describe the same course."""
 
-from __future__ import annotations
-
 import re
 from functools import reduce
 from importlib.resources import files

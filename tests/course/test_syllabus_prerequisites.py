@@ -3,8 +3,6 @@
 Only the required part of a lesson counts, which ends at `lessons.finish()`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import cache

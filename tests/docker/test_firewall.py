@@ -1,7 +1,5 @@
 """Tests for Docker's firewall rules, whose text equals the output of `iptables-save`."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from k8sedu.docker.firewall import rules, save

@@ -2,8 +2,6 @@
 follows it.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import docker

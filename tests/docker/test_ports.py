@@ -1,7 +1,5 @@
 """Tests for `-p`: the option is parsed correctly, and each port of the host is used once."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -2,8 +2,6 @@
 in the trace.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The picture of a packet agrees with its run, for every sender and target, in every form."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """The manual's table "the paper says, the model gives" has the results of the default settings."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

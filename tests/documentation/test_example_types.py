@@ -1,7 +1,5 @@
 """Tests that the type hints accept the arguments that the manual teaches."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The picture at the top of a guide comes from the example that the guide shows."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -4,8 +4,6 @@ An error in a lesson would appear in front of a class. Therefore, each lesson ru
 kernel and folder.
 """
 
-from __future__ import annotations
-
 import json
 from functools import lru_cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The lessons keep their pace, cite their sources, and cannot be passed by guessing."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the manual that `make docs` builds: its gallery, its reference, and the site."""
 
-from __future__ import annotations
-
 import inspect
 import re
 import subprocess

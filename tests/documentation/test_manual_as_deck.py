@@ -1,7 +1,5 @@
 """Whatever the examples of the manual return makes a slide, in HTML, PDF and PowerPoint."""
 
-from __future__ import annotations
-
 import ast
 import json
 import re

@@ -1,7 +1,5 @@
 """The sources of the lessons follow the rules for lessons, and their notebooks match them."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

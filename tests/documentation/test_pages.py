@@ -1,7 +1,5 @@
 """Tests for the Pages workflow, and for the site that it builds."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import threading

@@ -1,7 +1,5 @@
 """Tests that the guides and the reference of the models agree with the models."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re

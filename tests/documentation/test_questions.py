@@ -4,8 +4,6 @@ A question takes at most eight lines, including one for its imports. Its manifes
 assertions of its answer are not counted.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from pathlib import Path

@@ -2,8 +2,6 @@
 shows the whole page.
 """
 
-from __future__ import annotations
-
 import doctest
 import pkgutil
 import re

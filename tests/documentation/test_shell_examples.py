@@ -4,8 +4,6 @@ A block that follows "Save … as `NAME`:" becomes that file. A `text` block dir
 of commands or of Python is their output.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

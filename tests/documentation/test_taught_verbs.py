@@ -1,7 +1,5 @@
 """Lessons, lectures and the manual use scripts and verbs, and not the older functions."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

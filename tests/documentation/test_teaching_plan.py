@@ -1,7 +1,5 @@
 """Tests that the page for teachers agrees with the course, and that its weeks are in order."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

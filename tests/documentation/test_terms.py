@@ -1,7 +1,5 @@
 """The glossary has the field's terms, and authors can list those that no lesson teaches."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

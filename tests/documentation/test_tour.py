@@ -1,7 +1,5 @@
 """Tests for notebooks/toolkit.ipynb, the tour of the verbs."""
 
-from __future__ import annotations
-
 import json
 
 import matplotlib.pyplot as plt

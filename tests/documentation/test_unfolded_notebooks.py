@@ -1,7 +1,5 @@
 """Every student notebook reads well in an editor that uses markdown-it and folds no cell."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

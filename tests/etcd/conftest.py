@@ -1,7 +1,5 @@
 """Start a real etcd with one member on the loopback interface, for tests that compare with it."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import time

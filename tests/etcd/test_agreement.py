@@ -2,8 +2,6 @@
 a planted violation.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.etcd.agreement import ENTRY_INVARIANTS, Agreement, Applied, watch_exactly_once

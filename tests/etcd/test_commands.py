@@ -1,7 +1,5 @@
 """Tests for short lines: each valid form gives the right request, and any other is rejected."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Tests for the syntax of etcdctl: each command line gives the request that etcdctl would send."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd

@@ -1,7 +1,5 @@
 """The lab of term and revision: each action plays to its consequence, and can be reversed."""
 
-from __future__ import annotations
-
 import json
 from random import Random
 

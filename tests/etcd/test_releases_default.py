@@ -1,7 +1,5 @@
 """Every entry point has the default release, and whatever is stored keeps its own."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Shared fixtures for the homework tests: the assignments, and students with given answers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from pathlib import Path

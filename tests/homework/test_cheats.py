@@ -2,8 +2,6 @@
 the next submission.
 """
 
-from __future__ import annotations
-
 import html
 from typing import Any
 

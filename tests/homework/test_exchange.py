@@ -1,7 +1,5 @@
 """Tests for the folders of nbgrader's exchange; tests/machines/test_hub.py runs nbgrader itself."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

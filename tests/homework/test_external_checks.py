@@ -1,7 +1,5 @@
 """Students get an `external` block as a file, which never affects their grades."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

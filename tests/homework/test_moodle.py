@@ -4,8 +4,6 @@ The files have the form that Moodle's source gives them (mod/assign/gradingtable
 classes/downloader.php and feedback/file/importziplib.php).
 """
 
-from __future__ import annotations
-
 import csv
 import json
 import zipfile

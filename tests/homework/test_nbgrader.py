@@ -5,8 +5,6 @@ nbgrader needs a third of a gigabyte, so these tests are optional: K8SEDU_NBGRAD
 Python with nbgrader and the packages that k8sedu needs.
 """
 
-from __future__ import annotations
-
 import csv
 import json
 import os

@@ -1,7 +1,5 @@
 """Grading decides by the kind of a remark, so text that imitates its sentences has no effect."""
 
-from __future__ import annotations
-
 import pickle
 from pathlib import Path
 from typing import Any

@@ -5,8 +5,6 @@ Students type manifests and commands for their own application, so the answers a
 calculations of the reference solution. Their numbers, order, comments and form are random.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from random import Random

@@ -1,7 +1,5 @@
 """The calls of a sweep keep their order, their errors and their warnings wherever they run."""
 
-from __future__ import annotations
-
 import random
 import sys
 import threading

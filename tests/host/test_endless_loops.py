@@ -1,7 +1,5 @@
 """Tests for limits on lines and on time: they are enforced, and have no effect afterwards."""
 
-from __future__ import annotations
-
 import signal
 import sys
 import threading

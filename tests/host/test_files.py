@@ -1,7 +1,5 @@
 """Tests for reading text and writing complete files."""
 
-from __future__ import annotations
-
 import io
 import os
 import stat

@@ -1,7 +1,5 @@
 """Stored data from a newer release is refused in one sentence, and stays as it is."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

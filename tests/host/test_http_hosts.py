@@ -1,7 +1,5 @@
 """Every server refuses requests that a foreign web page can make a browser send."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from collections.abc import Iterator

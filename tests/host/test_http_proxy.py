@@ -1,7 +1,5 @@
 """Tests for the choice of a proxy: this computer is always reached directly."""
 
-from __future__ import annotations
-
 import os
 import threading
 import urllib.request

@@ -1,7 +1,5 @@
 """Tests for the advice on how to install a missing part."""
 
-from __future__ import annotations
-
 import platform
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Tests for Ctrl-C: it is delayed where it would cause damage, and never lost."""
 
-from __future__ import annotations
-
 import signal
 import subprocess
 import sys

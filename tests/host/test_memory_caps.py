@@ -1,7 +1,5 @@
 """The room below a memory cap, read from imitations of Linux's files."""
 
-from __future__ import annotations
-
 import math
 
 import pytest

@@ -1,7 +1,5 @@
 """Work that runs out of memory ends in one sentence, and leaves the process usable."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

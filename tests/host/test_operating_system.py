@@ -1,7 +1,5 @@
 """Tests for the differences between systems. Each simulates the behavior of the other system."""
 
-from __future__ import annotations
-
 import errno
 import io
 import locale

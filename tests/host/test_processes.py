@@ -2,8 +2,6 @@
 started them, and none waits forever.
 """
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import signal

@@ -1,7 +1,5 @@
 """Long work shows its progress where somebody looks, and changes nothing else."""
 
-from __future__ import annotations
-
 import io
 import os
 import re

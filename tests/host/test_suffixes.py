@@ -1,7 +1,5 @@
 """Every `save` writes the format that the name of its file says, or lists what it can write."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for the verification of servers: webhooks and `kube run` accept what Go accepts."""
 
-from __future__ import annotations
-
 import base64
 import json
 import ssl

@@ -1,7 +1,5 @@
 """The scheduler's and the Service's simulations load only the parts of a cluster that they use."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -4,8 +4,6 @@ The lesson runs once in each language, and its tasks are solved with their solut
 of tests/documentation/ and the lesson's own file in this folder are applied to it.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from pathlib import Path

@@ -4,8 +4,6 @@
 runs only the lines of the lesson on which the task and the answer depend.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Tests for the tasks of the lesson a_real_etcd, with wrong and unusual answers."""
 
-from __future__ import annotations
-
 import pytest
 
 

@@ -1,7 +1,5 @@
 """The tasks of the lesson on access control send requests and start containers."""
 
-from __future__ import annotations
-
 import pytest
 
 MONITOR = "--as=system:serviceaccount:default:monitor"

@@ -1,7 +1,5 @@
 """The tasks of the lesson on breaking a controller need one that is correct and does its job."""
 
-from __future__ import annotations
-
 import pytest
 
 SCALES = """

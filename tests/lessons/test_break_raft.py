@@ -1,7 +1,5 @@
 """The tasks of the lesson on Raft's rules reject wrong answers and accept other right ones."""
 
-from __future__ import annotations
-
 import pytest
 
 RESTART = 'careless.click("node/n2", "restart")'

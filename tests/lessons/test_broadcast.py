@@ -1,7 +1,5 @@
 """The tasks of the lesson on broadcast accept only answers that work."""
 
-from __future__ import annotations
-
 import pytest
 
 NEXT = "stamp[sender] == self.seen[sender] + 1"

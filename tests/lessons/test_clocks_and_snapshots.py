@@ -1,7 +1,5 @@
 """The tasks of the lesson on clocks, snapshots and mutual exclusion accept only what works."""
 
-from __future__ import annotations
-
 import pytest
 
 INSIDE = 'self.state == "inside"'

@@ -1,7 +1,5 @@
 """The tasks of the lesson on cloud native architecture check what an answer does."""
 
-from __future__ import annotations
-
 import pytest
 
 RELEASE = "set image deployment/search search=search:2"

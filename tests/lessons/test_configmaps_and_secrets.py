@@ -1,7 +1,5 @@
 """The tasks of the lesson on ConfigMaps and Secrets look at what the containers receive."""
 
-from __future__ import annotations
-
 import pytest
 
 

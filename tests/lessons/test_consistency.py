@@ -1,7 +1,5 @@
 """The tasks of the lesson on quorums and consistency models accept only answers that work."""
 
-from __future__ import annotations
-
 import pytest
 
 

@@ -1,7 +1,5 @@
 """The tasks of the lesson on distributed systems theory accept only answers that work."""
 
-from __future__ import annotations
-
 import pytest
 
 

@@ -1,7 +1,5 @@
 """The tasks of the lesson on production reject outages and accept other ways to avoid them."""
 
-from __future__ import annotations
-
 import pytest
 
 START = "scale deployment/green --replicas=3"

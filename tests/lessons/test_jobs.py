@@ -1,7 +1,5 @@
 """The tasks of the lesson on Jobs reject wrong answers and accept other right ones."""
 
-from __future__ import annotations
-
 import pytest
 
 TEN, THREE, INDEXED = "completions: 10", "parallelism: 3", "completionMode: Indexed"

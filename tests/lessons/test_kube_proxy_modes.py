@@ -1,7 +1,5 @@
 """The tasks of the lesson on kube-proxy reject wrong answers and accept other right ones."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import said
 

@@ -1,7 +1,5 @@
 """Tests for the tasks of the lesson lease, with wrong and unusual answers."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import said
 

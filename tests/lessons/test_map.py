@@ -1,7 +1,5 @@
 """The map's first answer follows the student's edits."""
 
-from __future__ import annotations
-
 import pytest
 
 

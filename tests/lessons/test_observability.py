@@ -1,7 +1,5 @@
 """The tasks of the lesson on observability accept any answer that has the right effect."""
 
-from __future__ import annotations
-
 import pytest
 
 FIX = "set image deployment/search search=search:1"

@@ -1,7 +1,5 @@
 """The first Kubernetes lesson judges answers correctly, and its runs do what its text says."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import said
 

@@ -1,7 +1,5 @@
 """The tasks of the lesson on port mapping reject wrong answers and accept other right ones."""
 
-from __future__ import annotations
-
 import pytest
 
 ASK = "outside curl 192.168.0.10:{}".format

@@ -1,7 +1,5 @@
 """The tasks of the comparison of managers reject wrong answers and accept other right ones."""
 
-from __future__ import annotations
-
 import pytest
 
 

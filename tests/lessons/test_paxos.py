@@ -1,7 +1,5 @@
 """The lesson on Paxos: its tasks reject wrong answers, and its claims hold."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import protocol

@@ -1,7 +1,5 @@
 """The tasks of the lesson on preemption reject wrong answers and accept other right ones."""
 
-from __future__ import annotations
-
 import pytest
 
 URGENT = "full.press('priority', value='1000')"

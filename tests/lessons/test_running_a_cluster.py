@@ -1,7 +1,5 @@
 """The tasks of the lesson on running a cluster are judged by what keeps working."""
 
-from __future__ import annotations
-
 import pytest
 
 

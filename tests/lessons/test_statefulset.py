@@ -1,7 +1,5 @@
 """The lesson on StatefulSets judges answers correctly, and its runs do what its text says."""
 
-from __future__ import annotations
-
 import pytest
 
 GROW = "scale statefulset/db --replicas=3"

@@ -1,7 +1,5 @@
 """Tests for the tasks of the lesson term_and_revision, with wrong and unusual answers."""
 
-from __future__ import annotations
-
 import pytest
 
 

@@ -1,7 +1,5 @@
 """The tasks of the lesson on troubleshooting end only when the symptom is gone."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import said
 

@@ -1,7 +1,5 @@
 """Tests for the tasks of the lesson two_trees, with wrong and unusual answers."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the tasks of the lesson wal_and_snapshot, with wrong and unusual answers."""
 
-from __future__ import annotations
-
 import pytest
 
 

@@ -1,7 +1,5 @@
 """Tests for the tasks of the lesson watch_and_txn, with wrong and unusual answers."""
 
-from __future__ import annotations
-
 import pytest
 
 

@@ -1,7 +1,5 @@
 """The tasks of the lesson on plugins reject wrong answers and accept other right ones."""
 
-from __future__ import annotations
-
 import pytest
 
 GPUS = "nodes.allocatable('nvidia.com/gpu')"

@@ -1,7 +1,5 @@
 """The tasks of the lesson on writing a controller run it in situations that its cell does not."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import said
 

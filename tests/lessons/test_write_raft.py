@@ -3,8 +3,6 @@
 The answers search only one random run, so a wrong handler must not depend on luck to be caught.
 """
 
-from __future__ import annotations
-
 import pytest
 
 VOTE = """

@@ -4,8 +4,6 @@ python tests/lessons/texts.py lease 35-38
 python tests/lessons/texts.py --reference etcd
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Tests for what users see of public modules."""
 
-from __future__ import annotations
-
 import importlib
 import pickle
 import pydoc

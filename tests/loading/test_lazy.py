@@ -1,7 +1,5 @@
 """Tests for names that load on first use."""
 
-from __future__ import annotations
-
 import ast
 import importlib
 import py_compile

@@ -1,7 +1,5 @@
 """Tests for older module paths."""
 
-from __future__ import annotations
-
 import importlib
 import pickle
 import pkgutil

@@ -1,7 +1,5 @@
 """Tests for the calls of earlier releases: older keywords, members and forms still work."""
 
-from __future__ import annotations
-
 import inspect
 import pickle
 import pkgutil

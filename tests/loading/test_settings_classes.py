@@ -1,7 +1,5 @@
 """Tests for the documentation of settings classes."""
 
-from __future__ import annotations
-
 import dataclasses
 import pickle
 import pydoc

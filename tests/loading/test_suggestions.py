@@ -1,7 +1,5 @@
 """Tests for suggestions after a misspelled attribute or keyword."""
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Callable
 from typing import Any

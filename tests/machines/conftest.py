@@ -1,7 +1,5 @@
 """The wheel of this checkout, for the tests on a real JupyterHub and under Wine."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -4,8 +4,6 @@ The hub's one user is the user of this test, who is the student in one folder an
 another.
 """
 
-from __future__ import annotations
-
 import getpass
 import json
 import os

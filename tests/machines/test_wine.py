@@ -2,8 +2,6 @@
 and all streams are pipes in code page 1252.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -2,8 +2,6 @@
 and a refusal counts for a while.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

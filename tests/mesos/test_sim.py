@@ -2,8 +2,6 @@
 and delay scheduling helps.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import mesos

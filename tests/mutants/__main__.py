@@ -5,8 +5,6 @@ The command fails if the tests of an area kill fewer behavior-changing mutants t
 `tests/fast.txt` kills a mutant, the cheapest test that does is added to that list.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

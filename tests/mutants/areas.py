@@ -1,7 +1,5 @@
 """The code that is mutated, and the tests that must notice."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

@@ -8,8 +8,6 @@ Left out: changes of texts, error messages and self-checks; None instead of a va
 rejects; constants and default values outside of function bodies.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import accumulate

@@ -1,7 +1,5 @@
 """The areas name code and tests that exist, so a rename cannot silently shrink an area."""
 
-from __future__ import annotations
-
 import ast
 import fnmatch
 from collections.abc import Iterator

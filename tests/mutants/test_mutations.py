@@ -1,7 +1,5 @@
 """Tests for the list of mutants."""
 
-from __future__ import annotations
-
 from types import FunctionType
 
 from mutants.mutations import mutants_of

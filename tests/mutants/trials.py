@@ -5,8 +5,6 @@ which the function's code is replaced. It runs only tests that reach the changed
 at the first failure. The tests of fast.txt come first, and then the others, the cheapest first.
 """
 
-from __future__ import annotations
-
 import gc
 import importlib
 import mmap

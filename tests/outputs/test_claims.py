@@ -1,7 +1,5 @@
 """Tests for the decision whether a command may replace a file."""
 
-from __future__ import annotations
-
 import os
 import threading
 from pathlib import Path

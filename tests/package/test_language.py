@@ -1,7 +1,5 @@
 """Tests for the two languages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

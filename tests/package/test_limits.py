@@ -1,7 +1,5 @@
 """Every size has a limit, and a value beyond it is refused with one sentence before any work."""
 
-from __future__ import annotations
-
 import gc
 import gzip
 import json

@@ -1,7 +1,5 @@
 """Tests for `show_versions`."""
 
-from __future__ import annotations
-
 import pytest
 
 import k8sedu

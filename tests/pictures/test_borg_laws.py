@@ -1,7 +1,5 @@
 """Borg's picture and the chart of placements keep their facts, and say them in words."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from functools import cache

@@ -3,8 +3,6 @@
 The truth comes from the steps and frames of the run itself, and not from the observer.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from functools import cache

@@ -1,7 +1,5 @@
 """Borg's picture of promises and usage is to scale, names every task, and says who pays and why."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from functools import cache

@@ -1,7 +1,5 @@
 """Laws of the pictures of a cluster and of one node, over scripts that users could write."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """etcd's pictures on the runs that users write, and on the questions that they ask."""
 
-from __future__ import annotations
-
 import re
 import warnings
 

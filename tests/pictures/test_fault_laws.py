@@ -1,7 +1,5 @@
 """Every subject's chart names each fault of its script, however long the names are."""
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Callable

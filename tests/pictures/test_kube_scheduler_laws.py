@@ -1,7 +1,5 @@
 """kube-scheduler's picture keeps its facts and says them in words, in runs with cloud names."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 from typing import NamedTuple

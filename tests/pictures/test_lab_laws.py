@@ -3,8 +3,6 @@
 `make nightly` steps back before every action of a lab, not only before a few.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from functools import cache

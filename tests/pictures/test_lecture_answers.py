@@ -4,8 +4,6 @@ one shows the answer to its heading.
 `test_lecture_walkthroughs.py` tests the lectures on Raft, etcd, the scheduler and Services.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 from collections.abc import Iterator

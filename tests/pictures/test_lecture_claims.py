@@ -1,7 +1,5 @@
 """What the lectures `borg_cell` and `raft_replication` say agrees with their pictures and runs."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The sentences of the lectures' walkthroughs agree with what their runs draw on the slide."""
 
-from __future__ import annotations
-
 import ast
 import json
 from functools import cache

@@ -4,8 +4,6 @@ Each test reads the lines from a note, and types them into the lab of that slide
 describes what has happened, and looks for that sentence in the English and the Chinese note.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Check that every film can be read from the last row of a lecture hall."""
 
-from __future__ import annotations
-
 from itertools import groupby
 
 import pytest

@@ -1,7 +1,5 @@
 """The picture of a member agrees with its run at any time, whatever the script does."""
 
-from __future__ import annotations
-
 import re
 import warnings
 from dataclasses import replace

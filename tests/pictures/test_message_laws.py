@@ -3,8 +3,6 @@
 The truth comes from the simulated network itself, not from the steps and frames that views read.
 """
 
-from __future__ import annotations
-
 import re
 import warnings
 from functools import cache

@@ -1,7 +1,5 @@
 """The main pictures can be shown in any choice of their parts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache
 

@@ -3,8 +3,6 @@
 `make nightly` tries more seeds. What is particular to one picture is tested beside its view.
 """
 
-from __future__ import annotations
-
 import json
 import re
 

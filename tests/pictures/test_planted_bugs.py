@@ -1,7 +1,5 @@
 """The tests of the pictures catch bugs that are planted in the views, one at a time."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

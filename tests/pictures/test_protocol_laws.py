@@ -1,7 +1,5 @@
 """The diagram of a protocol shows the user's lines, names, leaders and undelivered messages."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Raft's pictures on the runs that users write: every kind of line, with real names and sizes."""
 
-from __future__ import annotations
-
 import re
 import warnings
 from dataclasses import replace

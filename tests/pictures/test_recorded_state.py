@@ -1,7 +1,5 @@
 """At each moment, the picture, the table and the graph agree with the state that a run recorded."""
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """The picture of requests agrees with the tables, keeps its facts, and says them in words."""
 
-from __future__ import annotations
-
 import re
 import warnings
 from functools import cache

@@ -1,7 +1,5 @@
 """Tests for the views of runs that were recorded without frames, as in long experiments."""
 
-from __future__ import annotations
-
 import importlib
 import inspect
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The pictures of cluster managers on the runs that users write, with real names and sizes."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 from hypothesis import given, note

@@ -1,7 +1,5 @@
 """Laws of the picture of a Service, over generated scripts with real names."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from dataclasses import replace

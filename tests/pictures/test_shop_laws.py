@@ -1,7 +1,5 @@
 """The picture of a shop agrees with its run, on generated runs of a Service and of a cluster."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from functools import cache

@@ -1,7 +1,5 @@
 """A slide shows what its caption and the script say."""
 
-from __future__ import annotations
-
 from support.picture_laws import said, shown
 
 from k8sedu import etcd, raft, scheduler

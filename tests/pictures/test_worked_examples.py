@@ -1,7 +1,5 @@
 """The six pictures explain short scripts whose outcome can be worked out on paper."""
 
-from __future__ import annotations
-
 from k8sedu import borg, etcd, raft, scheduler, service
 from k8sedu.language import as_bilingual
 from k8sedu.workload.jobs import Job, Machine, Workload

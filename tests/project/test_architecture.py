@@ -4,8 +4,6 @@ is without effect.
 The rules themselves are in tests/support/; docs/architecture.md gives the reason for each.
 """
 
-from __future__ import annotations
-
 import ast
 import importlib
 import inspect

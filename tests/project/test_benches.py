@@ -1,7 +1,5 @@
 """Run a small version of every benchmark in CI; see tests/bench/conftest.py."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

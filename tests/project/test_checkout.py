@@ -1,7 +1,5 @@
 """Tests for the repository itself: a checkout is the same on Linux, macOS and Windows."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections import Counter

@@ -2,8 +2,6 @@
 come from a different folder.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -5,8 +5,6 @@ on a hash is only visible across processes. Therefore, these tests run the same 
 with different `PYTHONHASHSEED`s and compare all output.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

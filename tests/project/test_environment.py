@@ -1,7 +1,5 @@
 """Tests for the ways to install k8sedu: conda, pip and make install the same packages."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

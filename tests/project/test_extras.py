@@ -2,8 +2,6 @@
 hidden from a new process, so these tests install nothing.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tomllib

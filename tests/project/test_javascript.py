@@ -1,7 +1,5 @@
 """ESLint and TypeScript check the player's modules, except those in `tests/js/unchecked.json`."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

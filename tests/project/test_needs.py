@@ -1,7 +1,5 @@
 """A test declares what it needs in one way, so a green `make test` is green on a new machine."""
 
-from __future__ import annotations
-
 import ast
 import os
 import re

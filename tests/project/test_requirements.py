@@ -2,8 +2,6 @@
 failure has a clear message.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

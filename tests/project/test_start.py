@@ -1,7 +1,5 @@
 """Tests for `python start.py`, and for the check of wheels in `make lock`."""
 
-from __future__ import annotations
-
 import os
 import runpy
 import shutil

@@ -1,7 +1,5 @@
 """Tests for the tiers: how tests are timed, which ones count as slow, and that each tier is run."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

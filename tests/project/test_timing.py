@@ -1,7 +1,5 @@
 """Tests for how benchmarks are judged. They use invented ratios, so they measure no time."""
 
-from __future__ import annotations
-
 import signal
 
 import pytest

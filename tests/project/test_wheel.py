@@ -1,7 +1,5 @@
 """The wheel is complete. All other tests run in the checkout, where no file can be missing."""
 
-from __future__ import annotations
-
 import zipfile
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """In the lab, each click or line is one move, and the same moves give the same run."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Any value of a node becomes a short text, and data that a trace can save."""
 
-from __future__ import annotations
-
 import json
 import math
 from dataclasses import dataclass

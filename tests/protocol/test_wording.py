@@ -1,7 +1,5 @@
 """A protocol's own words are true of each step, and are only data in its trace."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import said, shown
 

@@ -1,7 +1,5 @@
 """Tests for a lecturer's own lessons in `k8sedu lab`: only the code that the user names may run."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the generated parts of the README and the docs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from k8sedu.course import syllabus

@@ -1,7 +1,5 @@
 """A small quiz for the tests of the writers."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

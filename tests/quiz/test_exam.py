@@ -1,7 +1,5 @@
 """Making and saving a quiz from Python."""
 
-from __future__ import annotations
-
 import re
 import zipfile
 from base64 import b64decode

@@ -1,7 +1,5 @@
 """The figures that Moodle and Canvas get."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

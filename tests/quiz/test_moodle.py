@@ -1,7 +1,5 @@
 """Moodle XML, read by the paths that Moodle's importer uses (question/format/xml/format.php)."""
 
-from __future__ import annotations
-
 import io
 import re
 from base64 import b64decode

@@ -1,7 +1,5 @@
 """The QTI package, read from its manifest and scored by the rules of QTI 1.2."""
 
-from __future__ import annotations
-
 import io
 import re
 from html import unescape

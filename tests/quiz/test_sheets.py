@@ -1,7 +1,5 @@
 """The sheets and the key, as poppler reads them."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from dataclasses import replace

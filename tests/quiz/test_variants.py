@@ -1,7 +1,5 @@
 """Drawing the variants of a topic, and the laws that every topic keeps."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import islice
 from random import Random

@@ -1,7 +1,5 @@
 """Tests for the faults and settings behind the controls of the Raft lab, without drawing."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import raft

@@ -1,7 +1,5 @@
 """Tests for scenarios: a saved run gives the same run again."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

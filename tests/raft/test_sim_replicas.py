@@ -2,8 +2,6 @@
 without a majority, and continues afterwards.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

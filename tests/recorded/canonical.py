@@ -2,8 +2,6 @@
 replaced by placeholders.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

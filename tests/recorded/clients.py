@@ -1,7 +1,5 @@
 """Run the real kubectl, helm and etcdctl with a served cluster, as with a real one."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -2,8 +2,6 @@
 event.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any, Protocol
 

@@ -5,8 +5,6 @@ To use it by hand, run `PYTHONPATH=tests python -m recorded.control_plane`, whic
 the kubeconfig.
 """
 
-from __future__ import annotations
-
 import signal
 import socket
 import ssl
@@ -121,7 +119,7 @@ class ControlPlane:
         while time.monotonic() < until_s:
             try:
                 urllib.request.urlopen(request, context=trusting, timeout=5).close()
-            except (urllib.error.URLError, OSError):
+            except urllib.error.URLError, OSError:
                 time.sleep(0.2)
             else:
                 return

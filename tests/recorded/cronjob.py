@@ -2,8 +2,6 @@
 begins in the middle of one.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

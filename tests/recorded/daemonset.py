@@ -1,7 +1,5 @@
 """Recordings of DaemonSets: nodes are added, removed and changed, and their Pods run and fail."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Recordings of Deployments and their ReplicaSets."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from typing import Any

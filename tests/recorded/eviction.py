@@ -1,7 +1,5 @@
 """Recordings of the kubelet's eviction manager."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -7,8 +7,6 @@ hello                                                a line of the output; … s
 ! error                                              a text that must not appear
 """
 
-from __future__ import annotations
-
 import os
 import re
 import select

@@ -1,7 +1,5 @@
 """Recordings of HorizontalPodAutoscalers with their Deployments, and metrics from a script."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any

@@ -4,8 +4,6 @@ end, as in the recordings of kubectl.
 `Recording` replays cases of a different type, in which Pods end as specified by the case.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from random import Random

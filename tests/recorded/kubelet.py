@@ -7,8 +7,6 @@ the same way: `agrees` searches for the waits that lead to the same events. It t
 values for all decisions before the first difference.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import product

@@ -2,8 +2,6 @@
 controller and the Pod garbage collector.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

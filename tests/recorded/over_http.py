@@ -1,7 +1,5 @@
 """A way from the lessons' kubectl to the handler that leads through HTTP messages."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from typing import Any

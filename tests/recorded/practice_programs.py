@@ -1,7 +1,5 @@
 """Give a test the real programs that a practice task needs."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -5,8 +5,6 @@ messages are delivered, except on the links of the latest `cut`. An election tim
 an action says so. The messages themselves are not compared.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 from contextlib import suppress

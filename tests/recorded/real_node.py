@@ -4,8 +4,6 @@ The law is that the model answers as the real cluster did, or says that it does 
 of `tests/conformance/k8s/node` describes the files and the cluster.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

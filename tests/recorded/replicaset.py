@@ -1,7 +1,5 @@
 """Recordings of ReplicaSets and ReplicationControllers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.errors import ApiError

@@ -9,8 +9,6 @@ both, f failed, and h on the host network. Its port `http` is 9090 with p, absen
 q, and a sidecar's with s.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Recordings of StatefulSets."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

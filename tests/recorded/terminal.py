@@ -2,8 +2,6 @@
 scheduler that assigns them in turn, and kubelets.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

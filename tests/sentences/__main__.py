@@ -1,7 +1,5 @@
 """Collect a subject's sentences with the states in which they appear, and write a report."""
 
-from __future__ import annotations
-
 import argparse
 import pickle
 

@@ -1,7 +1,5 @@
 """Collect what the pictures and explanations of many experiments say, and in which states."""
 
-from __future__ import annotations
-
 import re
 import traceback
 import warnings

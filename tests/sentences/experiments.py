@@ -1,7 +1,5 @@
 """Runs that combine faults: pairs and triples of a lab's actions, and of a subject's lines."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from itertools import cycle, product

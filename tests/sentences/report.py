@@ -1,7 +1,5 @@
 """The report of an audit: each sentence with its most different states, and what is amiss."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """What the audit needs to know about a subject."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from pathlib import Path
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The sentences in the source code, and how to recognize them in a finished text."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections import defaultdict

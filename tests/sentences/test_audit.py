@@ -1,7 +1,5 @@
 """The sentences of the central pictures, of their labs and of `explain`."""
 
-from __future__ import annotations
-
 import pytest
 
 from sentences.collecting import collect

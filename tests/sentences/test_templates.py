@@ -1,7 +1,5 @@
 """What can be said about the sentences without a run, and how the audit recognizes them."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

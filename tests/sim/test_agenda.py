@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import random
 
 from k8sedu.sim.agenda import AFTER_ALL, USUAL, Agenda

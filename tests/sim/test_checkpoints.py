@@ -1,7 +1,5 @@
 """Tests for checkpoints: which one a run resumes from, and how many are kept."""
 
-from __future__ import annotations
-
 from k8sedu.sim.checkpoints import MAX_CHECKPOINTS, Checkpoints
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.saved_state import Accesses

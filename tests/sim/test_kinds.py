@@ -1,7 +1,5 @@
 """Tests for kinds of faults: one value defines the form, the action, the text and the icon."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Iterator
 

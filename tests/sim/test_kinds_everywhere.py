@@ -4,8 +4,6 @@ Each case runs this file in a new process, which adds the declaration to the tex
 Python loads it. No table is patched, so a list that must be kept by hand makes the test fail.
 """
 
-from __future__ import annotations
-
 import importlib
 import subprocess
 import sys

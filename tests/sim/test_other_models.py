@@ -1,7 +1,5 @@
 """A word of one model, used in another, gets that model's line, and each suggested line works."""
 
-from __future__ import annotations
-
 import pickle
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """What a lab's button says works in a script, and an unknown word gets the nearest lines."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd, raft

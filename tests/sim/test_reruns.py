@@ -1,7 +1,5 @@
 """Tests for continuing a stored run: its past is kept, or the run is refused."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests for saved states: everything that can change comes back, or saving is refused."""
 
-from __future__ import annotations
-
 import threading
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Every `simulate` reads its settings alike, and no setting is ignored silently."""
 
-from __future__ import annotations
-
 import pickle
 import re
 import warnings

@@ -1,7 +1,5 @@
 """Tests for shrinking: what is left is short, and all of it is needed."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.sim.shrinking import PAIRS_LENGTH_MAX, shrink_by_chunks, shrink_by_pairs

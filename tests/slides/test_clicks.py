@@ -1,7 +1,5 @@
 """What each click on a slide shows, and what a handout leaves out."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

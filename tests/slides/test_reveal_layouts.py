@@ -1,7 +1,5 @@
 """Tests for versions of sphinx-revealjs that keep reveal.js in other places."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 

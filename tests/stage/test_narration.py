@@ -1,7 +1,5 @@
 """Diagrams, scenes, animations and charts all take sentences."""
 
-from __future__ import annotations
-
 import pytest
 from matplotlib.figure import Figure
 from support.picture_laws import said

@@ -3,8 +3,6 @@
 `tests/mutants` is not used, because it needs packages that only `make mutants` installs.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from contextlib import suppress

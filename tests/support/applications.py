@@ -1,7 +1,5 @@
 """One small application, and the faults that people put into such manifests."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 SHOP = """\

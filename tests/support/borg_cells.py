@@ -1,7 +1,5 @@
 """Generated Borg runs in which machines lend resources and then run short of them."""
 
-from __future__ import annotations
-
 from functools import cache
 from random import Random
 

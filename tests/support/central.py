@@ -3,8 +3,6 @@
 docs/guides/teaching.md says which parts are central.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The shape of a file: its size, its names, its documentation and its error classes."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """A law of the picture of a Service: the connections that a sentence counts are in the picture."""
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.stage.animation.document import Frame

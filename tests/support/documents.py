@@ -1,7 +1,5 @@
 """Read PDF and PPTX files as other programs do: poppler, LibreOffice and python-pptx."""
 
-from __future__ import annotations
-
 import subprocess
 import zipfile
 from collections import Counter

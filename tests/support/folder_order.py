@@ -4,8 +4,6 @@
 docs/architecture.md lists them in this order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from k8sedu.loading.library import TEACHING_TOOLS

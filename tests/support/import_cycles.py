@@ -4,8 +4,6 @@ Such a circle does no harm when the code runs. But to understand one of its file
 of them. To break a circle, describe the few members that a file uses in a Protocol beside it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from support.source import Module, resolve

@@ -3,8 +3,6 @@
 Run it as `python -m support.lab_memory NAME`, with `tests` in PYTHONPATH.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from functools import partial

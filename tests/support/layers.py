@@ -4,8 +4,6 @@ The path of a file determines its layer. `sim`, `views` and `lab` are reserved n
 `practice` counts as a lab; every other file of a system is a core.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Mapping
 
@@ -211,7 +209,7 @@ def foreign_imports(modules: Mapping[str, Module], *, declared: set[str]) -> lis
         for module in modules.values()
         for found in module.imports
         for package in [found.target.split(".")[0]]
-        if package not in sys.stdlib_module_names and package not in {"k8sedu", "__future__"}
+        if package not in sys.stdlib_module_names and package != "k8sedu"
         if not _contents(module, found)
         if package not in _allowed(module, declared)
     ]

@@ -6,8 +6,6 @@ them. Left out: text on a `Path`, whose inside is not computed; it counts as wri
 below.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The laws for the cells of a lesson. Each returns the problems that it finds."""
 
-from __future__ import annotations
-
 import ast
 import re
 import unicodedata

@@ -3,8 +3,6 @@
 Lengths are those of the English text. The limits are editorial choices.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache

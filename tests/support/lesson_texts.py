@@ -1,7 +1,5 @@
 """The laws for the texts of lessons and reference pages. Each yields the problems that it finds."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

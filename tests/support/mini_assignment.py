@@ -1,7 +1,5 @@
 """An assignment with two questions, and the commands that grade it."""
 
-from __future__ import annotations
-
 import csv
 import json
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A wrong and a right move for any question or task, found without knowing the lesson."""
 
-from __future__ import annotations
-
 import re
 from textwrap import dedent
 from typing import Any

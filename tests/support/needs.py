@@ -8,8 +8,6 @@ A test says `@pytest.mark.needs("node")`, or uses one of the `FIXTURES`. It then
 prints one line for each thing that is missing.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

@@ -1,7 +1,5 @@
 """Laws about the parts of a picture. What a label or an arrow belongs to is read from its place."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.stage.animation.document import Document, Frame

@@ -4,8 +4,6 @@
 view, with `said`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import combinations, groupby
 

@@ -4,8 +4,6 @@ At step n, a ball in the color `COLOURS[n]` is at `PLACES[n]`, and the caption n
 second ball flies from the left edge to the right one during the whole run.
 """
 
-from __future__ import annotations
-
 import numpy as np
 from PIL import Image, ImageColor, ImageFilter
 

@@ -1,7 +1,5 @@
 """Bugs to plant in the views, each with a test that must catch it."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

@@ -4,8 +4,6 @@ their encoding, because the default on Windows is a code page.
 Left out: waits without a timeout, which only a run shows (`tests/cli/test_serving_on_windows.py`).
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Mapping
 

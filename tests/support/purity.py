@@ -4,8 +4,6 @@ thread, and no input or output.
 Left out: dependencies that the syntax tree does not show, such as a clock passed as an argument.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """One puzzle for each model with a lab, on which the tests try the judge and the panel."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from k8sedu import Words, borg, kube, puzzles, scheduler, service

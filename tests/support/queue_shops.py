@@ -1,7 +1,5 @@
 """A Deployment `web` behind a Service, and what becomes of its customers."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from k8sedu import kube

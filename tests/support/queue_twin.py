@@ -4,8 +4,6 @@ Every customer and every request is a process. There are no rules, no probes and
 row for each customer, so the twin is also the baseline of the benchmark.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from random import Random

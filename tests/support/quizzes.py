@@ -3,8 +3,6 @@
 That the answers are true is checked beside each topic, against an independent rule.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence

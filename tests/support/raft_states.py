@@ -1,7 +1,5 @@
 """States of Raft groups for tests: those of the paper, reachable ones, and arbitrary ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

@@ -3,8 +3,6 @@
 A view's test supplies the facts, which it reads from the run and never from the view.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator

@@ -1,7 +1,5 @@
 """A reader at a lab on a simulation, and the laws that hold for every such lab."""
 
-from __future__ import annotations
-
 from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.widgets.explore import Event
 from k8sedu.stage.widgets.running_lab import RunningLab

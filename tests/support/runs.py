@@ -1,7 +1,5 @@
 """Seeded random runs of the systems, with faults. The laws of pictures are checked on them."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 from random import Random

@@ -9,8 +9,6 @@ the votes and the lost messages. If you change the player, open this film first.
 Left out: correctness. For real elections see `k8sedu.raft`.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 

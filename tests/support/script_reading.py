@@ -1,7 +1,5 @@
 """Views read the record of a script, and never its text."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Seeds for tests of random runs: a few for CI, all of them in `make nightly`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Manifests of a Service, its Pods and nodes in zones."""
 
-from __future__ import annotations
-
 from typing import Any
 
 Document = dict[str, Any]

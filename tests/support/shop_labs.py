@@ -1,7 +1,5 @@
 """The shops on which tests and benchmarks open `run.lab("shop")`."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from k8sedu import kube, service

@@ -1,7 +1,5 @@
 """Generated runs with customers, of a Service and of a cluster."""
 
-from __future__ import annotations
-
 from functools import cache
 from random import Random
 

@@ -1,7 +1,5 @@
 """Random texts for sketches, and the laws that hold for every sketch."""
 
-from __future__ import annotations
-
 from itertools import combinations
 from random import Random
 

@@ -1,7 +1,5 @@
 """A module as the rules see it: its name, its text, its syntax tree and its imports."""
 
-from __future__ import annotations
-
 import ast
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

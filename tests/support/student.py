@@ -7,8 +7,6 @@ kernel, a student then opens the lesson twice. The cells with cards, and those w
 code of a task, run again each time. The other cells only provide their results from the first run.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import re

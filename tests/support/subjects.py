@@ -1,7 +1,5 @@
 """The seven kinds of run that have all verbs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """What the tests of all tables share: seeded scripts, and rows that compare with plain values."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Sequence
 from itertools import pairwise

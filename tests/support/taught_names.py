@@ -1,7 +1,5 @@
 """The names of k8sedu that the manual, the lessons, the lectures and the assignments use."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

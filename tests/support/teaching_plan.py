@@ -7,8 +7,6 @@ Left out: the order within a week, code cells apart from their `Words`, the labe
 and terms that the glossary marks as everyday words, such as "watch".
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import re

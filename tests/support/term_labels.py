@@ -1,7 +1,5 @@
 """The laws of the picture of terms and revisions, computed from the trace alone."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

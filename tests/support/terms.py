@@ -8,8 +8,6 @@ bold in running text. The title section, headings, tables and the closing summar
 the glossary if none of its questions needs it.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator, Sequence

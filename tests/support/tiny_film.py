@@ -1,7 +1,5 @@
 """Animations of a few shapes, whose times and places a test can state exactly."""
 
-from __future__ import annotations
-
 from k8sedu.stage import Document, Frame, Label, Rect, Scene
 
 

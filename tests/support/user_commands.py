@@ -1,7 +1,5 @@
 """A user who types any command at a cluster, also on objects that a controller owns."""
 
-from __future__ import annotations
-
 import json
 from random import Random
 

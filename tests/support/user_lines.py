@@ -1,7 +1,5 @@
 """Random scripts of a user's lines for the models other than the cluster, on a few names."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu import borg, etcd, raft, scheduler

@@ -1,7 +1,5 @@
 """Hypothesis strategies for what users write: real names, and scripts from a whole grammar."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

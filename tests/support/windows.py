@@ -9,8 +9,6 @@ Source: Python documentation, "Availability" of each function; CPython issue 801
 Left out: files, the console, and `sys.platform`, on which other packages rely.
 """
 
-from __future__ import annotations
-
 import os
 import select
 import shutil

@@ -1,7 +1,5 @@
 """Rules for the sentences in the package's strings: the manual's words, and English plurals."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping

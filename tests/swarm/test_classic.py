@@ -2,8 +2,6 @@
 of containers breaks ties.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for classic Swarm's expressions: which are valid, and what they match."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.swarm.errors import SwarmError

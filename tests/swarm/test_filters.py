@@ -2,8 +2,6 @@
 the second round for soft constraints.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests for the invariants: each reports the violation in a changed run, with its step."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import swarm

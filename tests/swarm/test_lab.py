@@ -2,8 +2,6 @@
 run.
 """
 
-from __future__ import annotations
-
 from k8sedu import swarm
 
 

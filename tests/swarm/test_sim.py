@@ -2,8 +2,6 @@
 automatically, and how services are updated.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

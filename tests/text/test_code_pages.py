@@ -1,7 +1,5 @@
 """Tests for the encoding of small class lists, which is recognised from the names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

@@ -1,7 +1,5 @@
 """Without the extra `homework`, a text in a code page is refused and never misread."""
 
-from __future__ import annotations
-
 import sys
 import zipfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for control characters in texts that somebody else has written."""
 
-from __future__ import annotations
-
 from k8sedu.text.control_characters import escape_controls, escape_controls_in_json
 
 

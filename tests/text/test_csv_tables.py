@@ -2,8 +2,6 @@
 with line, column and value.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -1,7 +1,5 @@
 """Tests for reading text in any encoding."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

@@ -1,7 +1,5 @@
 """JSON from outside is parsed as usual, or refused like any other text that is not JSON."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the conversion of formulas to MathML."""
 
-from __future__ import annotations
-
 from xml.etree.ElementTree import fromstring
 
 import pytest

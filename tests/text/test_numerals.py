@@ -2,8 +2,6 @@
 rejected.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from decimal import Decimal
 

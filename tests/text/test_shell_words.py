@@ -1,7 +1,5 @@
 """Printed commands keep every path in one word, whatever characters it has."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 

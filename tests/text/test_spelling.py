@@ -1,7 +1,5 @@
 """Tests for suggestions of similar words."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.text.spelling import nearest

@@ -1,7 +1,5 @@
 """Tests for templates: each one reads exactly the text that it can write."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.language import Words

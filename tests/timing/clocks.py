@@ -5,8 +5,6 @@ measured before or after a long run says little about that run. `in_units` inter
 times a second to measure the baseline, and prices each part at the speed of its moment.
 """
 
-from __future__ import annotations
-
 import gc
 import signal
 import time

@@ -3,8 +3,6 @@
 Each tier of the Makefile writes `build/times/TIER.json`, from which `slow_list` generates slow.txt.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import time

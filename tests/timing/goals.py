@@ -9,8 +9,6 @@ Noise can also last for minutes, so a benchmark that narrowly exceeds a bound ru
 all the others. The second result decides, and both are printed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from statistics import median
 from typing import NamedTuple, Protocol

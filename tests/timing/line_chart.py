@@ -1,7 +1,5 @@
 """The baseline for pictures and exports: a plain matplotlib line chart, rendered to PNG."""
 
-from __future__ import annotations
-
 import io
 
 import matplotlib.pyplot as plt

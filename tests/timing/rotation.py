@@ -2,8 +2,6 @@
 no case is left to `make nightly` for good.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from contextlib import suppress

@@ -5,8 +5,6 @@ fastest other tests, with a preference for the README's six subjects and four us
 a fixture share its cost.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping

@@ -4,8 +4,6 @@ the repetitions in sampled.txt. fast.txt overrides slow.txt.
 The hooks of tests/conftest.py would not see the doctests of the package.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container, Generator, Iterable
 from pathlib import Path

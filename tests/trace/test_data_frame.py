@@ -1,7 +1,5 @@
 """Tests for a trace as a DataFrame."""
 
-from __future__ import annotations
-
 from k8sedu.trace import Frozen, Step, Trace
 
 

@@ -1,7 +1,5 @@
 """Tests for the declared frames: real runs agree with them, and mypy finds a misspelled field."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Iterator, Mapping

@@ -2,8 +2,6 @@
 histories give the expected one.
 """
 
-from __future__ import annotations
-
 from itertools import combinations, permutations
 
 import pytest

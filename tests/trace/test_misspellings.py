@@ -1,7 +1,5 @@
 """Tests for the help after a typo in a search, or in an attribute of a step or a trace."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The moments that users give to the verbs of a run."""
 
-from __future__ import annotations
-
 import matplotlib.pyplot as plt
 import pytest
 

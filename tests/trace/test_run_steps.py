@@ -1,7 +1,5 @@
 """Tests for functions with the arguments `trace` and `step`: they accept a step in every form."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Iterator
 from functools import cache

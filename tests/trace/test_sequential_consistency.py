@@ -1,7 +1,5 @@
 """Sequential consistency keeps each client's order, but not the order of real time."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.trace.linearizability import Operation

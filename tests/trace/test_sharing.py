@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.trace import Frozen
 from k8sedu.trace.sharing import Shared
 

@@ -1,7 +1,5 @@
 """Tests for the lists of the kinds of steps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pkgutil import resolve_name
 

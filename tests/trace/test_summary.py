@@ -1,7 +1,5 @@
 """Tests for the summary of a trace in a notebook."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A run that stops at a violated invariant warns the user who asked for it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

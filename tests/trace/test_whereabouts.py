@@ -1,7 +1,5 @@
 """A fact that is asked for in the wrong place gets a call, and that call works for the run."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

@@ -2,8 +2,6 @@
 first English text of each pattern.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A transcript's file: prose and Python in doctest syntax, each statement with its output."""
 
-from __future__ import annotations
-
 import doctest
 import io
 import warnings

@@ -1,7 +1,5 @@
 """The texts that a reader finds in an animation, in a chart and in a lab."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """Every stored transcript is what its script produces today."""
 
-from __future__ import annotations
-
 import difflib
 
 import pytest

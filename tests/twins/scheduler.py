@@ -1,7 +1,5 @@
 """Filters and scores of kube-scheduler as plain loops over nodes and Pods."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Iterator, Mapping

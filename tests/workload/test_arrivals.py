@@ -1,7 +1,5 @@
 """Tests for generated workloads: they depend only on the seed, and match the assumptions."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

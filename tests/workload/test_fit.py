@@ -2,8 +2,6 @@
 resource.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.workload.fit import find_unschedulable_jobs

@@ -2,8 +2,6 @@
 rejected.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.trace import Frozen

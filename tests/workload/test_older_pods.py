@@ -1,7 +1,5 @@
 """Tests for the Pods in runs that earlier releases have stored."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

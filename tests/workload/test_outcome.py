@@ -1,7 +1,5 @@
 """Tests for the metrics of a run, which can be checked by hand for a small one."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.sim.recorder import Recorder

@@ -1,7 +1,5 @@
 """Tests for the reasons why a machine is rejected."""
 
-from __future__ import annotations
-
 from k8sedu.workload.reasons import DOWN, UNMET, describe_shortage, lacking_resources
 from k8sedu.workload.resources import NAMES
 

@@ -2,8 +2,6 @@
 message.
 """
 
-from __future__ import annotations
-
 from fractions import Fraction
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the scribe: every step says what changed, and its frame contains the whole state."""
 
-from __future__ import annotations
-
 from k8sedu.sim.recorder import Recorder
 from k8sedu.workload.cluster import Cluster
 from k8sedu.workload.jobs import Job, Machine, Workload

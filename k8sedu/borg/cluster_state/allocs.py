@@ -8,8 +8,6 @@ Source: Verma et al., EuroSys 2015, section 2.4.
 Left out: allocs that grow and shrink while tasks run in them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from operator import ge, sub
 
@@ -50,12 +48,14 @@ class Allocs:
         """Return the free resources of an alloc. O(tasks inside)."""
         free = alloc.limit
         for task in self._tasks_by_alloc[alloc]:
-            free = tuple(map(sub, free, task.limit))
+            free = tuple(map(sub, free, task.limit, strict=False))
         return free
 
     def has_room(self, task: Task, alloc: Task) -> bool:
         """Return whether a task fits into the free resources of an alloc."""
-        return alloc in self._tasks_by_alloc and all(map(ge, self.left(alloc), task.limit))
+        return alloc in self._tasks_by_alloc and all(
+            map(ge, self.left(alloc), task.limit, strict=False)
+        )
 
     def choose(self, task: Task) -> Task | None:
         """Return the alloc for a task whose job runs in an alloc set, or None if no alloc has room.

@@ -12,8 +12,6 @@ production 120 to 359, monitoring from 360). The paper of 2015 has no mid tier, 
 batch here.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError

@@ -20,12 +20,10 @@ Source: Verma et al., EuroSys 2015, sections 2.4, 3.2 and 5.5.
 Left out: machines that join or leave permanently; create a new cell instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 from operator import gt, sub
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -39,7 +37,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.workload.jobs import Machine
 from k8sedu.workload.reasons import describe_shortage
 
-BoolArray: TypeAlias = NDArray[np.bool_]
+type BoolArray = NDArray[np.bool_]
 
 PORTS = 28_232
 """Number of ports on a machine: Linux's ephemeral range, 32768 to 60999."""
@@ -152,7 +150,7 @@ class Cell:
         priority = task.requirement.priority
         # A quick comparison comes first, because the full check builds a sentence.
         if not self.up[index] or any(
-            map(gt, limit, self.free_capacity.free(index, self.base(priority)))
+            map(gt, limit, self.free_capacity.free(index, self.base(priority)), strict=False)
         ):
             lacking = self.lacking(task, index)
             if lacking:  # empty if the task does not request the overcommitted resource
@@ -429,7 +427,7 @@ class Cell:
         for task, index in self._machine_of.items():
             if task.priority >= level.threshold and task not in self.allocs:
                 amounts = task.limit if level.limits else self.reservation(task)
-                free[index] = list(map(sub, free[index], amounts))
+                free[index] = list(map(sub, free[index], amounts, strict=False))
         return np.array(free, dtype=np.int64).reshape(len(self), len(COLUMNS)).T
 
     def check(self) -> None:

@@ -10,8 +10,6 @@ Source: Verma et al., EuroSys 2015, sections 3.2 ("spreading tasks across power 
 domains") and 4.
 """
 
-from __future__ import annotations
-
 import math
 from array import array
 from collections.abc import Mapping, Sequence

@@ -11,15 +11,12 @@ Left out: which task may use which capacity. A *plane* is one view of the capaci
 defines its meaning.
 """
 
-from __future__ import annotations
-
 from array import array
-from typing import TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
 
-IntArray: TypeAlias = NDArray[np.int64]
+type IntArray = NDArray[np.int64]
 
 MAX_COPIED_ONE_BY_ONE = 8
 """For so few changed machines, indexing with an array is slower than a loop."""

@@ -14,9 +14,7 @@ Source: Verma et al., EuroSys 2015, sections 2.3 and 2.4.
 Left out: BCL, the language in which jobs are configured, and updates of running jobs.
 """
 
-from __future__ import annotations
-
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.borg.cluster_state.bands import band_of, is_prod
 from k8sedu.errors import K8sEduError
@@ -29,7 +27,7 @@ COLUMNS = (*NAMES, "ports")
 ports.
 """
 
-Vector: TypeAlias = tuple[int, ...]
+type Vector = tuple[int, ...]
 """One amount for each of `COLUMNS`, in the same order."""
 
 

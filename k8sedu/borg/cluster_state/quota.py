@@ -9,8 +9,6 @@ Source: Verma et al., EuroSys 2015, section 2.5.
 Left out: buying and selling quota, and the privileges of administrators.
 """
 
-from __future__ import annotations
-
 from operator import add, sub
 from typing import NamedTuple
 
@@ -78,7 +76,7 @@ class Quota:
         if job.priority == FREE_PRIORITY:
             return ""
         quota = self.total_granted(job.user, job.priority, now_s=now_s)
-        remaining = tuple(map(sub, quota, self.used(job.user, job.priority)))
+        remaining = tuple(map(sub, quota, self.used(job.user, job.priority), strict=False))
         for name, request, available, total in zip(
             COLUMNS, job.total(), remaining, quota, strict=True
         ):
@@ -126,5 +124,5 @@ class Quota:
 def _sum_vectors(amounts: list[Vector]) -> Vector:
     total: Vector = (0,) * len(COLUMNS)
     for amount in amounts:
-        total = tuple(map(add, total, amount))
+        total = tuple(map(add, total, amount, strict=False))
     return total

@@ -6,13 +6,11 @@ restarts it. A task is dead only if the user kills it, it finishes, or its submi
 Source: Verma et al., EuroSys 2015, section 2.3, Figure 2.
 """
 
-from __future__ import annotations
-
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.errors import K8sEduError
 
-State: TypeAlias = Literal["", "pending", "running", "dead"]
+type State = Literal["", "pending", "running", "dead"]
 
 TRANSITIONS: dict[tuple[State, str], State] = {
     ("", "submit"): "pending",

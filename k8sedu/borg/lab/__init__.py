@@ -7,8 +7,6 @@ With the defaults of 0.7.0, the lab opens on `small_cell` and times its actions 
 so that saved sessions give the same runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The menus, controls and suggested lines of the lab."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.borg import faults

@@ -1,7 +1,5 @@
 """The view "messages", which joins an observer of the cell to the sequence diagram."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.borg.sim.message_log import list_messages

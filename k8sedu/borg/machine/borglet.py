@@ -13,15 +13,13 @@ Source: Verma et al., EuroSys 2015, section 3.3.
 Left out: log rotation, health checks, and how a container is built.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.workload.resources import Resources
 
-State: TypeAlias = Literal["running", "finished", "failed", "killed"]
+type State = Literal["running", "finished", "failed", "killed"]
 
 
 class BorgletError(K8sEduError, ValueError):

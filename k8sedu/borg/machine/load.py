@@ -6,8 +6,6 @@ limit. `pressure` decides which tasks are throttled or killed.
 Left out: tasks that opt in to use idle resources beyond their limits (section 6.2 of the paper).
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from fractions import Fraction

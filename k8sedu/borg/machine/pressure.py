@@ -10,8 +10,6 @@ latency-sensitive.
 Left out: cgroups, and how the kernel measures usage.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

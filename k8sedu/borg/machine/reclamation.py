@@ -13,8 +13,6 @@ Source: Verma et al., EuroSys 2015, section 5.5, which gives the 300 s, the slow
 immediate increase. The margin and the speed are our assumptions.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

@@ -17,8 +17,6 @@ that crashed are not repeated).
 Left out: packages, the web interface, and the name service; `kubernetes` shows the last one.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple

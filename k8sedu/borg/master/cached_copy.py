@@ -16,8 +16,6 @@ pairs).
 Left out: several schedulers at once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from k8sedu.borg.cluster_state.cell import PORTS, Cell

@@ -8,8 +8,6 @@ Source: Verma et al., EuroSys 2015, section 3.1.
 Left out: several checkpoints in one file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -11,8 +11,6 @@ cell's configuration is changed.
 Left out: real binaries, and everything that takes time.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 

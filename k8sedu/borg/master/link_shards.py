@@ -18,8 +18,6 @@ shard").
 Left out: how a shard detects a broken connection; a poll is either answered or not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 

@@ -12,8 +12,6 @@ Source: Verma et al., EuroSys 2015, section 2.6.
 Left out: load balancing between the tasks of a job, which is up to the client.
 """
 
-from __future__ import annotations
-
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.store.mvcc import Store
 

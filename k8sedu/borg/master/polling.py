@@ -17,8 +17,6 @@ Source: Verma et al., EuroSys 2015, sections 3.3 and 3.4 (95 % of all polls come
 The two costs and the share of changing tasks are our assumptions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from numbers import Integral
 from random import Random

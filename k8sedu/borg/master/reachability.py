@@ -12,8 +12,6 @@ large-scale machine failure and a network partition").
 Left out: disruptions per job, which Borg counts as well.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.errors import K8sEduError

@@ -8,10 +8,7 @@ is the same for all machines.
 Source: Verma et al., EuroSys 2015, section 3.4.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
-from typing import TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
@@ -20,7 +17,7 @@ from k8sedu.borg.cluster_state.bands import is_prod, preempts_below
 from k8sedu.borg.cluster_state.cell import BoolArray, Cell
 from k8sedu.borg.cluster_state.jobs import Constraint, Requirement
 
-MachineSelection: TypeAlias = NDArray[np.int64] | slice
+type MachineSelection = NDArray[np.int64] | slice
 """A selection of machines: their columns, or a slice for all."""
 
 ALL = slice(None)

@@ -10,9 +10,7 @@ bit.
 Source: Verma et al., EuroSys 2015, sections 3.2 and 3.4.
 """
 
-from __future__ import annotations
-
-from typing import Any, TypeAlias
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -26,7 +24,7 @@ from k8sedu.borg.scheduling.preemption import victims
 from k8sedu.borg.scheduling.scoring import SCORERS, Scorer, Share, hybrid
 from k8sedu.borg.scheduling.weights import Weights, eviction_cost
 
-Scores: TypeAlias = NDArray[np.float64]
+type Scores = NDArray[np.float64]
 
 INFEASIBLE_SCORE = float("-inf")
 """The score of a machine that is not feasible."""

@@ -7,8 +7,6 @@ good idea.
 Source: Verma et al., EuroSys 2015, section 3.2.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

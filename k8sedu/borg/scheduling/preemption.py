@@ -8,8 +8,6 @@ Source: Verma et al., EuroSys 2015, sections 2.5 (rules for preemption) and 3.2.
 Left out: the SIGTERM before the SIGKILL, and victims that stop slowly.
 """
 
-from __future__ import annotations
-
 from k8sedu.borg.cluster_state.bands import is_prod, may_preempt
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import Task, Vector

@@ -13,8 +13,6 @@ Source: Verma et al., EuroSys 2015, section 3.2.
 Left out: the back-off for tasks that have been pending for a long time.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator
 

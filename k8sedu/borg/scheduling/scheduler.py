@@ -23,8 +23,6 @@ Left out: several schedulers with a policy each, threads, and the tolerance that
 score valid after small changes. Here, every change counts, so the winner's score is always exact.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from random import Random
 from typing import NamedTuple

@@ -11,8 +11,6 @@ continues the search. The best machine of the cell may not be in the sample; thi
 Source: Verma et al., EuroSys 2015, section 3.4.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 import numpy as np

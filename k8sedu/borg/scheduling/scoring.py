@@ -21,21 +21,19 @@ for job assignment in a scalable computing cluster", 2000. The paper describes t
 hybrid but not its formula; the one below is ours.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import cache, reduce, wraps
 from operator import add
-from typing import Any, TypeAlias
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
 # A `Share` is a float or an NDArray[np.float64]. Both support the same arithmetic, but an exact
 # type would need a protocol with ten methods.
-Share: TypeAlias = Any
-Shares: TypeAlias = Sequence[Share]
-Scorer: TypeAlias = Callable[[Shares, Shares], Share]
+type Share = Any
+type Shares = Sequence[Share]
+type Scorer = Callable[[Shares, Shares], Share]
 
 EPVM_MACHINES = 10_000
 """The n of E-PVM: the number of machines in a median cell."""

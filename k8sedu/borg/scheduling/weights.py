@@ -9,8 +9,6 @@ spreading, and a prod victim outweighs a machine full of other victims.
 Source: Verma et al., EuroSys 2015, section 3.2, which names the criteria, but not their weights.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

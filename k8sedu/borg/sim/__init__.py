@@ -20,8 +20,6 @@ Source: Verma et al., EuroSys 2015, sections 3 and 4.
 Left out: the installation of packages, names and health checks.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Run a cell from its start, or from a checkpoint of an earlier run (`k8sedu.sim.checkpoints`)."""
 
-from __future__ import annotations
-
 from array import array
 from copy import copy
 from dataclasses import replace

@@ -4,8 +4,6 @@ The estimates are based on the borglets' reports and are not in the log. So a ne
 the limits of all tasks, and lends nothing until it has new reports.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 

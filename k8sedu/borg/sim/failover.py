@@ -7,8 +7,6 @@ five times.
 Source: Verma et al., EuroSys 2015, section 3.1: about 10 s, and up to a minute in a large cell.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

@@ -4,8 +4,6 @@ and the scheduler's cached copy.
 `k8sedu.borg.frames.BorgParts` declares the fields.
 """
 
-from __future__ import annotations
-
 from k8sedu.borg.sim.machines import Machines
 from k8sedu.borg.sim.masters import Masters
 from k8sedu.borg.sim.polls import Polls

@@ -9,8 +9,6 @@ Left out: the time to install packages, which is most of a task's startup time (
 Here, a command takes one millisecond.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from functools import lru_cache, partial
 from typing import Any

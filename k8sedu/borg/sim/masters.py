@@ -12,8 +12,6 @@ each machine and task, or about a minute for 10,000 machines with 200,000 tasks.
 Left out: lost messages, which lessons 1 to 3 cover.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 

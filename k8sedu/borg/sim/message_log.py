@@ -6,8 +6,6 @@ time in our model. All other messages arrive in the instant in which they are se
 Left out: the messages among the replicas, which are those of `k8sedu.raft`.
 """
 
-from __future__ import annotations
-
 import json
 from collections import deque
 from collections.abc import Mapping

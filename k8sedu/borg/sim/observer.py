@@ -1,7 +1,5 @@
 """What the components of a cell let an observer see. Observing changes nothing in a run."""
 
-from __future__ import annotations
-
 from k8sedu.borg.machine.borglet import Report
 
 

@@ -5,13 +5,11 @@ scorers. Its first answer for each pair of arguments is kept. The scheduler, the
 forks of a run therefore get the same scores, even from a function that draws random numbers.
 """
 
-from __future__ import annotations
-
 from collections import namedtuple
 from collections.abc import Callable, Sequence
 from fractions import Fraction
 from functools import cache, partial
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import COLUMNS
@@ -22,7 +20,7 @@ from k8sedu.sim.settings import SettingWarning, expect
 from k8sedu.trace.frozen import short
 from k8sedu.trace.scalars import to_plain
 
-ScorerSetting: TypeAlias = "str | Callable[[Any, Any], float] | OwnScorer"
+type ScorerSetting = "str | Callable[[Any, Any], float] | OwnScorer"
 """A user gives a name or a function. `read_scorer` turns the function into an `OwnScorer`."""
 
 MAX_SCORE = 1_000_000_000

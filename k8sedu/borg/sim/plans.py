@@ -3,8 +3,6 @@
 Its methods add an action just after a time, and remove all later actions.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.borg import small_cell

@@ -8,8 +8,6 @@ machine.
 Left out: the two milliseconds that a poll takes; a round happens in one instant.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Mapping
 from typing import Any
 

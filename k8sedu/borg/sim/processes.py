@@ -1,7 +1,5 @@
 """Users' SimPy processes in a Borg cell; `k8sedu.sim.rehearsal` explains how they run."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from k8sedu.borg.sim.driver import make_recorder

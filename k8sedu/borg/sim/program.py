@@ -1,7 +1,5 @@
 """A run of Borg as Python code. A scenario file has no room for machines and jobs."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from keyword import iskeyword

@@ -1,7 +1,5 @@
 """Refuse a run at once if it has too many steps, or if its frames cannot fit into the memory."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from k8sedu.borg.sim.settings import Settings

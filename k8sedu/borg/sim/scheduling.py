@@ -6,8 +6,6 @@ decision of a long pass is based on data that is several seconds old. With `fetc
 copy becomes even older, and the master rejects more decisions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from random import Random
 from typing import Any, Protocol
@@ -150,7 +148,7 @@ class SchedulerProcess:
 
     # -- the scheduler's cycle ---------------------------------------------------------------------
 
-    def run(self) -> Generator[simpy.Event, Any, None]:
+    def run(self) -> Generator[simpy.Event, Any]:
         """Repeat the cycle: fetch, update, decide, send."""
         while True:
             yield self.env.timeout(self.settings.pass_every_ms * 1_000)
@@ -163,7 +161,7 @@ class SchedulerProcess:
         while self.is_in_pass:
             self.env.step()
 
-    def _run_cycle(self) -> Generator[simpy.Event, Any, None]:
+    def _run_cycle(self) -> Generator[simpy.Event, Any]:
         state = self.listener.fresh_state()
         if self.works and state is not None:
             self._fetch_changes(state)
@@ -239,7 +237,7 @@ class SchedulerProcess:
         self.pictures = Examiner(self.copy.cell, scorer=scorer, weights=self.weights)
         """A second examiner for the frames, so that their scores do not count as examinations."""
 
-    def _run_pass(self) -> Generator[simpy.Event, Any, None]:
+    def _run_pass(self) -> Generator[simpy.Event, Any]:
         copy = self.copy
         scheduler = self.scheduler
         assert copy is not None

@@ -1,7 +1,5 @@
 """The settings of a Borg run and their validation, and the faults that it supports."""
 
-from __future__ import annotations
-
 from collections import ChainMap
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple

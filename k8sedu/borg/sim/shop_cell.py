@@ -1,7 +1,5 @@
 """The run on which the lab opens: a shop on a quiet day, whose idle resources run batch work."""
 
-from __future__ import annotations
-
 from k8sedu.borg.machine.reclamation import Estimation
 from k8sedu.borg.sim.plans import Plan
 from k8sedu.trace import Frozen

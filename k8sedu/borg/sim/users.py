@@ -1,7 +1,5 @@
 """The users of a cell, who submit and cancel jobs, and whose customers decide the jobs' usage."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Any, Protocol

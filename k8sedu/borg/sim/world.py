@@ -7,8 +7,6 @@ commands to borglets, and as a step of the trace. So a run does not depend on wh
 leader.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Generator, Mapping
 from functools import partial
@@ -216,7 +214,7 @@ class World:
 
     # -- processes --------------------------------------------------------------------
 
-    def _poll_periodically(self) -> Generator[simpy.Event, Any, None]:
+    def _poll_periodically(self) -> Generator[simpy.Event, Any]:
         while True:
             yield self.env.timeout(self.settings.poll_every_ms * 1_000)
             self.polls.round()
@@ -234,7 +232,7 @@ class World:
             if self.machines.has_pressure and self.estimates.reservations != old_reservations:
                 self.note("reserve", BORGMASTER, {})
 
-    def _checkpoint_periodically(self) -> Generator[simpy.Event, Any, None]:
+    def _checkpoint_periodically(self) -> Generator[simpy.Event, Any]:
         while True:
             yield self.env.timeout(self.settings.checkpoint_every_ms * 1_000)
             self.masters.compact()

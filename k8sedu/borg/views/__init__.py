@@ -12,8 +12,6 @@
 - `table`: a run as a pandas DataFrame
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

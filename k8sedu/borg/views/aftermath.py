@@ -1,7 +1,5 @@
 """Sum up what the loss or the return of a machine has led to, once the scheduler has reacted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.borg.frames import frame_of

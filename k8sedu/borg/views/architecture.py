@@ -9,8 +9,6 @@ only a few milliseconds. A part of the picture changes only once the message has
 Left out: heartbeats between replicas, which are frequent and contain no news.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import Any, Literal, cast

@@ -1,7 +1,5 @@
 """Choose the attributes of machines that explain the decisions of a run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from k8sedu.borg.cluster_state.bands import is_prod

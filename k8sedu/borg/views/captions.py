@@ -3,8 +3,6 @@
 The lead reports the step. What follows is a rule, or is read from the step's frame.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.borg.views import machine_captions, master_captions

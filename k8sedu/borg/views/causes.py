@@ -1,10 +1,7 @@
 """What has decided a placement: for each other machine, the recorded reason why it lost."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from enum import Enum
-from typing import TypeAlias
 
 from k8sedu.borg.cluster_state.bands import is_prod
 from k8sedu.borg.cluster_state.failure_domains import KEYS
@@ -33,7 +30,7 @@ class Cause(Enum):
     TIE = Words("a tie-break", "同分时的取舍")
 
 
-Causes: TypeAlias = dict[Cause, Words]
+type Causes = dict[Cause, Words]
 """Kind of cause → its clause."""
 
 DOMAINS = {

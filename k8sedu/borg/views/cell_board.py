@@ -6,8 +6,6 @@ The rows show the master's records. If a borglet really does something else, the
 master, if any. A borglet `works` if its machine is on, and `answers` if it is also reachable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The picture of Borg's architecture in words, for a screen reader."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from k8sedu.borg.frames import CellFrame, ReplicaFrame, ShardFrame, has_copy

@@ -2,8 +2,6 @@
 messages between them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.borg.frames import CellFrame, ReplicaFrame, ShardFrame, is_own_scorer

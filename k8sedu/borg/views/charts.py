@@ -5,8 +5,6 @@ Left out: utilization, which is in `usage`, and waiting times, which `k8sedu.wor
 for every cluster manager.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import dropwhile
 from typing import NamedTuple

@@ -5,8 +5,6 @@ Left out: one dot per trial. The bar shows the 90th percentile, and the whisker 
 to the worst trial, as in the paper.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from matplotlib.axes import Axes

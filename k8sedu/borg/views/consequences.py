@@ -1,7 +1,5 @@
 """Find the moment at which an action in a lab has had its effect."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 The stages share one instant, that of the step which records the outcome.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

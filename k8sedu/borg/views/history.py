@@ -4,8 +4,6 @@ It has the script's faults, the placements with their causes, and why tasks do n
 a job that fared alike share one event. Left out: tasks that have finished and displaced no other.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
@@ -78,7 +76,7 @@ class RunHistory:
         """Return the events. The rows already say why the task `examined` waits."""
         faults = [step for step in self._steps if step.kind in SCRIPTED]
         events = [Event(step.time_us, FAULT, _describe_fault(step, step.actor)) for step in faults]
-        events += map(self._describe_moves, self._move_groups, self._causes_per_group)
+        events += map(self._describe_moves, self._move_groups, self._causes_per_group, strict=False)
         events += self._describe_losses()
         events += self._describe_refusals(examined)
         events.sort(key=lambda event: event.time_us)

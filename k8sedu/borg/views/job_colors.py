@@ -4,8 +4,6 @@ The first prod job and the first other job have the colors of the production and
 a run with one job of each looks the same whether its colors stand for jobs or for bands.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from itertools import cycle

@@ -7,8 +7,6 @@ messages move. On a phone, the scheduler is at the top, and the machines take se
 Left out: more than twelve machines. The first twelve are drawn, and the others are only counted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Left out: the log, the names of tasks, and messages in transit; the detailed film shows them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.borg.frames import CellFrame, frame_of

@@ -1,7 +1,5 @@
 """Captions for what happens on a machine, and for what the master makes of it."""
 
-from __future__ import annotations
-
 from k8sedu.borg.views.outages import find_frame
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.layout.statements import Statement

@@ -1,7 +1,5 @@
 """Captions for the replicas of the Borgmaster, and for the scheduler's process."""
 
-from __future__ import annotations
-
 from k8sedu.borg.frames import CellFrame, sides_of
 from k8sedu.borg.views.outages import find_frame, find_master_outage
 from k8sedu.borg.views.sides import count_quorum, describe_quorum, find_majority

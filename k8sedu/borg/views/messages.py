@@ -1,7 +1,5 @@
 """The messages in each picture of a step, as data for the architecture film."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

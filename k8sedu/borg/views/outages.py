@@ -1,7 +1,5 @@
 """What stops a cell from working. Sentences about the master or the scheduler ask here first."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from k8sedu.borg.frames import CellFrame, frame_of, sides_of

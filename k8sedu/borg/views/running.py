@@ -1,7 +1,5 @@
 """The tasks that really run, which can differ from the master's records."""
 
-from __future__ import annotations
-
 from k8sedu.borg.frames import frame_of
 from k8sedu.trace import Step, Trace
 

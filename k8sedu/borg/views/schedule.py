@@ -3,11 +3,9 @@
 Left out: polls, fetches and votes, because there are many; `architecture` shows them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from heapq import merge
-from typing import Any, Literal, TypeAlias, cast
+from typing import Any, Literal, cast
 
 from k8sedu.borg.frames import CellFrame, estimates_of, frame_of
 from k8sedu.borg.views.captions import caption, find_statement
@@ -30,7 +28,7 @@ from k8sedu.workload.views.line_steps import COMMAND, FAULTS, NO_EFFECT
 from k8sedu.workload.views.palette import Meaning
 from k8sedu.workload.views.points import TASK, describe_ending, steps_with_lines
 
-Moments: TypeAlias = Sequence[Moment]
+type Moments = Sequence[Moment]
 
 HIDDEN_STEP_KINDS = frozenset(
     {"poll", "fetch", "grant_vote", "become_candidate", "checkpoint", "restore_snapshot"}

@@ -1,7 +1,5 @@
 """Which replicas of the Borgmaster can reach each other, and whether they have a quorum."""
 
-from __future__ import annotations
-
 from k8sedu.borg.frames import CellFrame, sides_of
 from k8sedu.language import Words, join_with_and, say
 

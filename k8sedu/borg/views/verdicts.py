@@ -10,8 +10,6 @@ Throughout, `victims` is empty if no task has to go, and None if the victims are
 `resource` is an index into `boards.resources`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.borg.cluster_state.bands import PRODUCTION, band_of, is_prod, may_preempt

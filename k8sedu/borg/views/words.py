@@ -1,7 +1,5 @@
 """What a Borg run stores in English, in both languages: scorers, users and refusals."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from k8sedu.borg.cluster_state import quota

@@ -2,8 +2,6 @@
 Each command is a module in this folder, imported when it is called.
 """
 
-from __future__ import annotations
-
 import click
 
 from k8sedu.cli import LazyGroup

@@ -3,8 +3,6 @@ contains, without running etcd. A single member is shown in full. Several member
 compared, and Raft's guarantees are checked on them.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from collections import Counter

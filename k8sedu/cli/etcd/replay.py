@@ -3,8 +3,6 @@ the responses. The first difference is shown in full. The others are only counte
 usually follow from it.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Callable, Generator, Iterator

@@ -1,7 +1,5 @@
 """`k8sedu etcd serve`: the model as an etcd that curl and etcd's Python client can talk to."""
 
-from __future__ import annotations
-
 import sys
 import threading
 from contextlib import suppress

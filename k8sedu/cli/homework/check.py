@@ -4,8 +4,6 @@ separate process. The file does not contain the hidden checks, so passing these 
 guarantee full points.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from pathlib import Path

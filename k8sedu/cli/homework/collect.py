@@ -2,8 +2,6 @@
 folder per student.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """`k8sedu homework explain grades.csv ada`: show how a student's grade follows from the record."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -6,8 +6,6 @@ decision. `store.rule` has the options that `grade` has saved, and an *edition* 
 the assignment.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 from datetime import UTC, datetime

@@ -6,8 +6,6 @@ If you run it again, it continues with the missing ones. Without a sandbox it re
 `--unsandboxed` overrides this and marks every result.
 """
 
-from __future__ import annotations
-
 import sys
 from concurrent.futures import Executor
 from contextlib import contextmanager

@@ -4,8 +4,6 @@ A table that is passed as `--groups` replaces the saved groups. A download or Mo
 only adds groups that are new.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple

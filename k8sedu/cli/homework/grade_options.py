@@ -4,8 +4,6 @@
 instructor's decision is about: here, an extension or the time of a submission.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path

@@ -5,8 +5,6 @@ The grades are recorded in a `Store` beside the table, which is only written fro
 must `claim` a path before writing to it.
 """
 
-from __future__ import annotations
-
 import getpass
 import os
 import shlex
@@ -31,7 +29,7 @@ def _name_grader(_: click.Context, __: click.Parameter, name: str | None) -> str
     """Return the name of the grader: the given one, or the current user."""
     try:
         return name or getpass.getuser()
-    except (OSError, KeyError, ImportError):
+    except OSError, KeyError, ImportError:
         # A container's user may have no name, and Windows has no user database.
         return ""
 
@@ -113,7 +111,7 @@ def write_grades(path: Path, store: Store, listed: Sequence[Student]) -> None:
     )
     try:
         _replace_table(path, store, listed)
-    except (OSError, ResultError, KeyboardInterrupt):
+    except OSError, ResultError, KeyboardInterrupt:
         note(advice)
         raise
 

@@ -1,8 +1,6 @@
 """`k8sedu homework import hw1.ipynb`: convert a notebook for Otter-Grader or nbgrader."""
 
 # ruff: noqa: N999  # a command's module has the command's name
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """`k8sedu homework new rain.md`: create an assignment's notebook from a Markdown text."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click
@@ -32,7 +30,7 @@ def _choose_pin(target: Path) -> str:
 
     try:
         existing = notebook.read(target)
-    except (notebook.NotebookError, OSError):
+    except notebook.NotebookError, OSError:
         return CURRENT.version
     if pinned_defaults.needs_pin(pinned_defaults.join_code(existing.cells)):
         return ""  # it was made before 0.8.0

@@ -3,8 +3,6 @@ The first call creates the course's secret key in a file. Keep this file: gradin
 compute each student's parameters again.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -303,7 +301,7 @@ def _run_trial_grading(
             list(iterate_with_progress(trials, len(submissions), "notebook")), invalid_questions
         )
         _print_weak_tests(homework)
-    except (AssignmentError, SplitError):
+    except AssignmentError, SplitError:
         # Do not let the error hide the faults that are already known.
         if not faults:
             raise

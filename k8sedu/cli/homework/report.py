@@ -2,8 +2,6 @@
 understood.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -2,8 +2,6 @@
 code, and submissions that share it with the solutions.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """What `k8sedu homework grade` prints about the class when it has finished."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Sequence
 from pathlib import Path

@@ -1,11 +1,9 @@
 """The options and the output of `kube.api.reader` in the `k8sedu kube` commands."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import click
 from click.core import ParameterSource
@@ -26,14 +24,12 @@ LEVELS = {
 }
 """Value of `--validate` → its meaning, as in kubectl."""
 
-CommandT = TypeVar("CommandT", bound=Callable[..., Any])
-
 
 class InputError(K8sEduError, ValueError):
     """Raised for files that a cluster would reject; the message has one line per error."""
 
 
-def validate_option(command: CommandT) -> CommandT:
+def validate_option[CommandT: Callable[..., Any]](command: CommandT) -> CommandT:
     """Add kubectl's `--validate` option to a command."""
     return click.option(
         "--validate",

@@ -5,8 +5,6 @@ The cluster comes from `kubectl get nodes -o yaml` or any list of objects, the s
 from a real KubeSchedulerConfiguration. The command sends nothing to a cluster.
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Any

@@ -7,8 +7,6 @@ also the first, so the reader can go on forever.
 Left out: terms, logs, replies to heartbeats, and messages to a stopped server.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from typing import Any, NamedTuple

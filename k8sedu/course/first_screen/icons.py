@@ -1,7 +1,5 @@
 """A small picture for each part, and for some lessons. `screen.css` has the colors."""
 
-from __future__ import annotations
-
 
 def _draw_box(x: int, y: int, width: int, height: int, css_class: str) -> str:
     return f'<rect x="{x}" y="{y}" width="{width}" height="{height}" rx="3" class="{css_class}"/>'

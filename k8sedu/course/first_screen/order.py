@@ -3,8 +3,6 @@
 The screen itself is plain HTML, because JupyterLab follows no links inside a widget.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from importlib.resources import files

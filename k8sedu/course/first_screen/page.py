@@ -4,8 +4,6 @@ no scripts.
 All paths are on the page, so that choosing one needs no kernel.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Mapping, Sequence

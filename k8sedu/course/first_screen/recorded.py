@@ -1,7 +1,5 @@
 """The recorded election on the first screen of the site, and its still for the course map."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from k8sedu import raft

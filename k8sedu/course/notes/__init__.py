@@ -8,8 +8,6 @@
 True
 """
 
-from __future__ import annotations
-
 from k8sedu.course.notes.cluster import CLUSTER
 from k8sedu.course.notes.managers import BEFORE_KUBERNETES
 from k8sedu.course.notes.nodes import NODES

@@ -5,8 +5,6 @@ A run is a piece of Python with its output, as in a doctest. So the page can sho
 running code, and a test runs them all. There is a run for every sentence.
 """
 
-from __future__ import annotations
-
 from inspect import cleandoc
 from typing import NamedTuple
 

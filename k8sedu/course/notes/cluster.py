@@ -1,7 +1,5 @@
 """The notes about Kubernetes as a whole, its scheduler, and the controllers of Pods."""
 
-from __future__ import annotations
-
 from k8sedu.course.notes.claims import ANSWERED, CORRECTED, RIGHT, Chapter, Claim
 from k8sedu.language import Words
 

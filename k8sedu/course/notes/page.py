@@ -4,8 +4,6 @@ Left out: the notes themselves, which belong to their author. Only the part of a
 needed to find it is quoted.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 

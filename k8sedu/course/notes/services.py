@@ -1,7 +1,5 @@
 """The notes about kube-proxy, Services and endpoints."""
 
-from __future__ import annotations
-
 from k8sedu.course.notes.claims import ANSWERED, CORRECTED, RIGHT, Chapter, Claim
 from k8sedu.language import Words
 

@@ -5,8 +5,6 @@ its files. So the cluster gets its own copy of each file that a command reads, i
 `draft-3`.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 from pathlib import Path

@@ -4,8 +4,6 @@ The session listens on the loopback address, and answers only requests that begi
 The secret is in a file that only the student can read. `client` is the other end.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import socket
@@ -60,7 +58,7 @@ class Channel:
         """Answer the next command, if one arrives within a moment."""
         try:
             connection, _ = self._listener.accept()
-        except (TimeoutError, ConnectionError):
+        except TimeoutError, ConnectionError:
             return
         with connection:
             command = self._read_command(connection)

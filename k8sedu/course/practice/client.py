@@ -4,8 +4,6 @@ session, and prints the replies.
 The shell runs this file directly. It imports only the standard library, so that it starts at once.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import socket
@@ -29,7 +27,7 @@ def main(words: list[str]) -> int:
         return INTERRUPTED
     except BrokenPipeError:  # as in `solution | head -1`
         os._exit(0)
-    except (OSError, KeyError, ValueError):
+    except OSError, KeyError, ValueError:
         sys.stderr.write(f"{words[0]}: cannot reach the practice session; it may have ended\n")
         return 1
 

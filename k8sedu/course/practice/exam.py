@@ -7,8 +7,6 @@ tasks in this module do not distinguish two domains, the weights of both domains
 troubleshooting.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from random import Random
 

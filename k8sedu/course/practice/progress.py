@@ -1,7 +1,5 @@
 """The student's solved tasks and times, in a file on their own machine."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

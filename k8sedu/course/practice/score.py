@@ -6,8 +6,6 @@ task. The other conditions earn nothing, but each one that the student breaks co
 Source: docs.linuxfoundation.org/tc-docs/certification/faq-cka-ckad-cks (the pass mark).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from fractions import Fraction
 from itertools import zip_longest

@@ -4,8 +4,6 @@ Each shell first reads the student's own startup files, and then one from the fo
 student's files are never changed.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 from collections.abc import Mapping, Sequence

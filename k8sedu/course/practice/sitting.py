@@ -1,7 +1,5 @@
 """An exam in the student's own shell: a clock, and several tasks to switch between."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Sequence
 from datetime import datetime, timedelta

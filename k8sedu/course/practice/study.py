@@ -1,7 +1,5 @@
 """The lessons to study after an exam."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
 

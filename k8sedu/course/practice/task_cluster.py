@@ -1,7 +1,5 @@
 """The cluster of a task in the student's shell, with its kubeconfig and the built-in kubectl."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A task in the student's own shell, where `check`, `hint` and the others are commands."""
 
-from __future__ import annotations
-
 import re
 import time
 import webbrowser

@@ -1,7 +1,5 @@
 """The private folder of a practice session, and the student's shell that runs in it."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -9,8 +9,6 @@ Left out: merging a newer edition into a changed lesson. To get the newer editio
 and run the command again.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping
@@ -133,7 +131,7 @@ def _has_older_stills(copy: bytes, original: bytes) -> bool:
         for notebook in notebooks:
             for cell in notebook["cells"]:
                 cell["outputs"] = len(cell.get("outputs", ()))
-    except (ValueError, TypeError, KeyError, AttributeError):  # not a notebook, so leave it alone
+    except ValueError, TypeError, KeyError, AttributeError:  # not a notebook, so leave it alone
         return False
     return bool(notebooks[0] == notebooks[1])
 

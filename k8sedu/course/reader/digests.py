@@ -7,8 +7,6 @@ Releases up to 0.3.0 recorded the digest of a file's bytes, which no longer matc
 notebook has been saved. So `earlier.json` lists the digests of the cells that they shipped.
 """
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from hashlib import sha256
@@ -30,7 +28,7 @@ def digest(content: bytes) -> str:
     """
     try:
         texts = ["".join(cell["source"]) for cell in loads(content.decode())["cells"]]
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return sha256(content).hexdigest()
     # Shift+Enter in the last cell appends an empty one.
     nonempty = [text for text in texts if text.strip()]

@@ -8,8 +8,6 @@ JupyterLab's builder would generate the same few files from hundreds of npm pack
 is its convention, not a promised API. If it changes, lessons still work with Run All.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping
@@ -17,7 +15,7 @@ from hashlib import sha256
 from importlib.resources import files
 from itertools import pairwise
 from pathlib import Path
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu import __version__
 from k8sedu.course.lesson_list import list_renumbered_files
@@ -54,7 +52,7 @@ class KnownCell(NamedTuple):
     """The id of the cell above it, which may be text. A deleted cell is restored there."""
 
 
-KnownCellsByPath: TypeAlias = Mapping[str, list[KnownCell]]
+type KnownCellsByPath = Mapping[str, list[KnownCell]]
 """The path of a notebook in the student's folder → its cells that may run by themselves."""
 
 

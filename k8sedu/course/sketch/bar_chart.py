@@ -3,8 +3,6 @@
 A `Form` is the layout for one width of screen. `KEY` is the look of what is highlighted.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Collection, Iterator, Mapping

@@ -4,8 +4,6 @@ An event is a dot, and a state a bar. A text goes inside its bar if it fits, and
 lane. A `Form` is the layout for one width of screen. `KEY` is the look of what is decisive.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

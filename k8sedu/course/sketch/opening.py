@@ -1,7 +1,5 @@
 """Open a system's own animation at the moment that answers a question."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

@@ -1,11 +1,9 @@
 """What all sketches share: their size, their five styles, and how a notebook shows them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.stage.layout.text_styles import body_text, muted_text
@@ -27,7 +25,7 @@ SHORT_NAME = 64.0
 """On a phone, wider names stand above what they name."""
 FONT_SIZE = 14
 LINE_HEIGHT = 18.0
-LookName: TypeAlias = Literal["plain", "key", "good", "bad", "faint"]
+type LookName = Literal["plain", "key", "good", "bad", "faint"]
 
 
 class SketchError(K8sEduError, ValueError):

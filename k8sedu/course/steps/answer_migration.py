@@ -8,16 +8,14 @@ An outline's "right" is the correct answer. In a question of the type "rows", th
 of the "places" to each row.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from difflib import SequenceMatcher
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.course.steps.forms import restore_latex
 
-Outline: TypeAlias = Mapping[str, Any]
+type Outline = Mapping[str, Any]
 MIN_REWORDING_SIMILARITY = 0.4
 """The similarity from which one text counts as a rewording of another."""
 WORD = re.compile(r"[\u4e00-\u9fff]|[^\W\u4e00-\u9fff]+")
@@ -73,7 +71,7 @@ def migrate_answer(answer: Any, before: Outline, now: Outline) -> Any:
     }
     try:
         return migrations[now["type"]](answer, before, now)
-    except (KeyError, IndexError, TypeError):  # a choice is gone, or the record is damaged
+    except KeyError, IndexError, TypeError:  # a choice is gone, or the record is damaged
         return None
 
 

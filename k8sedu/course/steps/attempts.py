@@ -4,8 +4,6 @@ A lesson runs its own cells before the reader has done anything, and a later exp
 same variable for something else. Neither is an attempt.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field

@@ -5,8 +5,6 @@ widget works. So a saved notebook shows the reader's answers, and the questions 
 without a kernel. A deck has no script for cards and shows their plain content.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re
@@ -14,7 +12,7 @@ from collections.abc import Callable
 from functools import cache
 from html import unescape
 from importlib.resources import files
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 import traitlets
 
@@ -28,7 +26,7 @@ from k8sedu.stage.widgets.front_end import extension_check
 from k8sedu.stage.widgets.reruns import CELL_WIDGETS
 from k8sedu.stage.widgets.shared_scripts import SCRIPTS
 
-Kind: TypeAlias = Literal["question", "answer", "instruction", "task", "score"]
+type Kind = Literal["question", "answer", "instruction", "task", "score"]
 WIDGET = "application/vnd.jupyter.widget-view+json"
 
 WORDS = {

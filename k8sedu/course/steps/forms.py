@@ -8,12 +8,10 @@ page without a kernel.
 and accepts any text.
 """
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 import mistune
 
@@ -23,7 +21,7 @@ from k8sedu.language import plural
 from k8sedu.markup import formulas
 from k8sedu.text.mathml import mathml
 
-Form: TypeAlias = dict[str, Any]
+type Form = dict[str, Any]
 NUMBER = re.compile(r"(?P<low>-?[\d.,]+)(?: to (?P<high>-?[\d.,]+))?(?: (?P<unit>\S.*))?")
 """Matches `3`, `1,500 ms` or `600 to 700 ms`."""
 SAYS_RIGHT = re.compile(

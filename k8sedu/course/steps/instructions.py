@@ -8,8 +8,6 @@ Left out: code that first serves as the experiment of a question. Its task keeps
 which would otherwise come before the explanation that it builds on.
 """
 
-from __future__ import annotations
-
 import ast
 
 from k8sedu.course.source import Section, Source

@@ -4,8 +4,6 @@ A task or a question keeps its state in its own `Card`, as it does without a lab
 that state in the lab (`stage/js/task.js`), and passes on what the reader does there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

@@ -26,8 +26,6 @@ beginning of lines.
 In all of them, `{name}` is a value of the reader's own run.
 """
 
-from __future__ import annotations
-
 import re
 from textwrap import dedent
 from typing import NamedTuple

@@ -7,8 +7,6 @@ Here, a `Path` is an order of lessons, not a file. `PATHS` has the two orders of
 Raft first, which follows the lessons' numbers, and Kubernetes first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from html import escape
 from pathlib import Path as Folder

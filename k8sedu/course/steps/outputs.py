@@ -1,7 +1,5 @@
 """Turn a picture into outputs that can fill a reserved place in a cell later."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import chain, repeat
 from typing import Any

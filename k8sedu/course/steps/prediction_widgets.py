@@ -8,8 +8,6 @@ Left out: dragging. To order the choices, select them one after the other, which
 keyboard.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ipywidgets import Button, HBox, Layout, RadioButtons, Text, Textarea, VBox

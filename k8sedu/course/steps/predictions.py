@@ -13,24 +13,22 @@ raised hands.
 Left out: grades, because a wrong prediction is the best reason to look closely.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Sequence
 from html import escape
 from pathlib import Path
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import read_progress, write_whole
 from k8sedu.language import Words, plural
 from k8sedu.stage.widgets.turns import takes_turn
 
-Text: TypeAlias = str | tuple[str, str]
+type Text = str | tuple[str, str]
 """One text for both languages, or a pair in English and Chinese."""
 
-Kind: TypeAlias = Literal["choice", "order", "number", "words"]
-Answer: TypeAlias = str | float | tuple[str, ...]
+type Kind = Literal["choice", "order", "number", "words"]
+type Answer = str | float | tuple[str, ...]
 
 FILE = ".k8sedu-predictions.json"
 """The file with the predictions of a folder's notebooks: English question → answer."""

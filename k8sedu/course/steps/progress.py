@@ -17,8 +17,6 @@ A lesson's entry has these keys:
 - "finished", and for the map, the chosen "order" of the lessons.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Mapping

@@ -6,8 +6,6 @@ The card has the verdict of the lab's last test, for as long as the design stays
 playhead does not matter, because the trials are runs of their own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from html import escape
 from typing import Any

@@ -10,8 +10,6 @@ A `Card` is the widget: its attribute `card` has the content, and `state` what t
 `Progress.is_on` is false while a page or a deck is built, when there is no reader.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from functools import partial

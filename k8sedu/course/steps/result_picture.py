@@ -1,7 +1,5 @@
 """The picture of the reader's own result, beside the verdict of a task on a variable."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -10,8 +10,6 @@ unchanged cells run by themselves (`k8sedu.course.reader`).
 Left out: notebooks that were never saved, and cells that failed when they ran above.
 """
 
-from __future__ import annotations
-
 import ast
 import os
 from pathlib import Path
@@ -86,7 +84,7 @@ def cells_above(path: Path | None, info: Any, name: str) -> list[tuple[str, str]
         return []
     try:
         cells = loads(path.read_text(encoding="utf-8"))["cells"]
-    except (OSError, ValueError, KeyError):
+    except OSError, ValueError, KeyError:
         return []
     code = [cell for cell in cells if cell["cell_type"] == "code"]
     ids = [cell.get("id") for cell in code]

@@ -9,8 +9,6 @@ Left out: a record of first attempts. A new answer replaces the old one, because
 the reader, not for grading.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
 

@@ -14,14 +14,12 @@ A task's *subject* is a lab (usually an `Explorer`) or, as a string, the name of
 verdict on its card is "right", "open" for "Not yet", or None while there is nothing to say.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable, Sequence
 from functools import cached_property
 from textwrap import dedent
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.course.steps.attempts import KERNEL, CellRun, TaskCode
 from k8sedu.course.steps.card import Card
@@ -53,7 +51,7 @@ UNDEFINED = Words("The code must define `{}`.", "代码里必须定义 `{}`。")
 CODE = re.compile(r"```(?P<language>\w*)\n(?P<code>.*?)```", re.DOTALL)
 
 
-Check: TypeAlias = Callable[[Any], "bool | str | Verdict"]
+type Check = Callable[[Any], "bool | str | Verdict"]
 
 
 class Task:

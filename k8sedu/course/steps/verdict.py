@@ -1,7 +1,5 @@
 """The result of a check: whether the task is done, and the reply to show."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from types import MappingProxyType
 from typing import NamedTuple

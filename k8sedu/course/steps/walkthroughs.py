@@ -8,8 +8,6 @@
 A translation has only the sentences and the notes, so both languages show the same pictures.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

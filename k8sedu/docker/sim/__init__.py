@@ -12,8 +12,6 @@ doubles each time up to one minute; it is reset after 10 s of running).
 Left out: the time to pull an image and start a process.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 from typing import cast

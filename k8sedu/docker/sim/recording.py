@@ -2,8 +2,6 @@
 step.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.docker.firewall import rules

@@ -1,7 +1,5 @@
 """Run a plan on the host: commands, faults, packets, and Docker's restart policy."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 import simpy

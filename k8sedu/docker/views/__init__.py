@@ -6,8 +6,6 @@
 - `table`, `port_table`, `growth`: pandas
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -1,7 +1,5 @@
 """Captions for the steps in a run of a Docker host."""
 
-from __future__ import annotations
-
 from k8sedu.language import Words, plural
 from k8sedu.trace import Step
 

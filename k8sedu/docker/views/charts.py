@@ -2,8 +2,6 @@
 time, and the port table at any step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import SupportsIndex
 

@@ -2,8 +2,6 @@
 hop.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any, Literal
 

@@ -9,8 +9,6 @@ A container's *place* is the number of its slot, and a row's *line* is its numbe
 Left out: containers and rows for which a layout has no room; the picture only counts them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@
 its addresses. The slides have the same drawing as the page; see `scene`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from k8sedu.docker.views.layout import SLIDE_LAYOUT

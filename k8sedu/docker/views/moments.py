@@ -2,8 +2,6 @@
 positions, and a packet remembers its earlier addresses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from k8sedu.docker.views.scene import Moment, label_containers, row_key

@@ -1,7 +1,5 @@
 """What earlier releases offered, for older programs; see `k8sedu/loading/older_paths.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -7,13 +7,11 @@ A *hop* is the state of the packet at one step, from `frame.packets`. A *stop* i
 arrow ends. The network card and the bridge are no stops: arrows pass through them.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import pairwise
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.docker.views.layout import LARGE_LAYOUT, Layout, find_entrance
 from k8sedu.language import Words
@@ -25,7 +23,7 @@ from k8sedu.stage.scenes.shapes import Icon, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen
 
-Arrow: TypeAlias = list[Point]
+type Arrow = list[Point]
 
 ADDRESS_WIDTH = 166.0
 ON_HOST = frozenset({"process", "docker-proxy", "INPUT"})

@@ -7,8 +7,6 @@ becomes. A container's *place* is the number of its slot, which sets its positio
 color of the theme.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ Source: etcd 3.5, etcdutl/snapshot/v3_snapshot.go (saveDB, hasChecksum: the size
 of a hash).
 """
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 from k8sedu.etcd.disk.bolt import Bolt

@@ -14,8 +14,6 @@ Source: bbolt 1.3, page.go, bucket.go, db.go (meta, mmap), freelist.go.
 Left out: writing.
 """
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -9,8 +9,6 @@ buckets).
 Left out: updating an existing file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from k8sedu.etcd.disk.bolt import (

@@ -4,8 +4,6 @@ A member applies its log again at each start, and releases differ in what a comp
 folder gives the same answers only with the same release. A real etcd has no such file.
 """
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from pathlib import Path

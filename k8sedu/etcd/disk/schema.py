@@ -9,8 +9,6 @@ server/lease/leasepb/lease.proto, server/storage/wal/walpb/record.proto,
 server/etcdserver/api/snap/snappb/snap.proto; etcd-io/raft raftpb/raft.proto.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from k8sedu.etcd import api

@@ -12,8 +12,6 @@ Source: etcd 3.5, server/etcdserver/server.go (triggerSnapshot, snapshot),
 server/etcdserver/api/snap/snapshotter.go.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError

@@ -26,8 +26,6 @@ Source: etcd 3.5, server/storage/wal/{doc,encoder,decoder,wal}.go.
 Left out: preallocation of segments; files are in `waldir`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 

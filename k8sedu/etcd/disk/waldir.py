@@ -12,8 +12,6 @@ Source: etcd 3.5, server/storage/wal/wal.go (Create, Open, Save, cut), repair.go
 Left out: preallocated files; the lock against other processes, which is in `memberdir`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

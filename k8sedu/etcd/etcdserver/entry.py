@@ -14,8 +14,6 @@ Source: etcd 3.5, server/etcdserver/v3_server.go (processInternalRaftRequestOnce
 api/etcdserverpb/raft_internal.proto.
 """
 
-from __future__ import annotations
-
 import json
 from functools import lru_cache
 from typing import Any, NamedTuple

@@ -17,8 +17,6 @@ Source: etcd 3.5, server/etcdserver/raft.go (raftNode.start: save, send, apply),
 Left out: messages that are delayed or lost individually; see `etcd.simulate`.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Mapping
 from functools import partial

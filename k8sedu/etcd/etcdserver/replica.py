@@ -15,8 +15,6 @@ Source: etcd 3.5, server/etcdserver/v3_server.go (processInternalRaftRequestOnce
 linearizableReadLoop) and server.go (applyAll).
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable
 from random import Random

@@ -11,8 +11,6 @@ server/etcdserver/cindex.
 Left out: users and their permissions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -8,8 +8,6 @@ Source: the format "k8sedu etcd transcript 1".
 Left out: anything that depends on time. No lease expires within a transcript.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 

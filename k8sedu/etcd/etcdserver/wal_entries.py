@@ -14,8 +14,6 @@ Source: etcd 3.5, raft/raftpb/raft.proto; server/etcdserver/api/snap/snappb/snap
 Left out: membership changes, which a served group does not have.
 """
 
-from __future__ import annotations
-
 from k8sedu.etcd.disk.schema import (
     ConfState,
     LogEntry,

@@ -10,8 +10,6 @@ server/etcdserver/apply_auth.go (checkTxnAuth), apply.go (applierV3Capped), corr
 Left out: ranges that need several permissions together, and the keys of a revoked lease.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 

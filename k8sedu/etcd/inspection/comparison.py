@@ -8,8 +8,6 @@ all stores have the same hash at the same revision.
 Source: raft.pdf §5.3, Figure 3; etcd 3.5, server/etcdserver/corrupt.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from itertools import combinations, pairwise
 

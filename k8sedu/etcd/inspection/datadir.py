@@ -12,8 +12,6 @@ Source: etcd 3.5, server/datadir/datadir.go; server/etcdserver/snapshot_util.go 
 (recoverSnapshot).
 """
 
-from __future__ import annotations
-
 import gzip
 import io
 import zlib

@@ -13,8 +13,6 @@ it is reused (`Bolt.page_map`).
 Source: bbolt 1.3, node.go, cursor.go.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from k8sedu.etcd.disk.bolt import Bolt, Element

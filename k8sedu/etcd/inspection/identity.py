@@ -8,8 +8,6 @@ Source: etcd 3.5, api/etcdserverpb/etcdserver.proto (Metadata),
 server/etcdserver/api/membership/store.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
@@ -94,5 +92,5 @@ def _read_peers(bolt: Bolt) -> Iterator[Peer]:
                 client_urls=client_urls,
                 is_learner=bool(member.get("isLearner")),
             )
-        except (ValueError, AttributeError, TypeError):
+        except ValueError, AttributeError, TypeError:
             continue

@@ -8,8 +8,6 @@ Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/runtime/serializer/proto
 prefix and the message Unknown).
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -15,8 +15,6 @@ server/storage/schema.
 Left out: the v2 store, users and alarms.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
@@ -203,7 +201,7 @@ def assemble(
             flushed_index=flushed_index,
             identity=identify(bolt, log.metadata, snapshots),
         )
-    except (BoltError, MemberError):
+    except BoltError, MemberError:
         raise
     except K8sEduError as error:
         raise MemberError(f"{bolt.name}: {error}") from error
@@ -283,7 +281,7 @@ def read_state(
         _, newest = max(candidates)
         try:
             server.restore(json.loads(snapshots[newest].data), now_ms=0)
-        except (ValueError, LookupError, TypeError, AttributeError):
+        except ValueError, LookupError, TypeError, AttributeError:
             raise MemberError(f"{newest}: not a snapshot written by “k8sedu etcd serve”.") from None
     return server
 

@@ -18,10 +18,8 @@ its existing bytes and the size from its header.
 Source: etcd 3.5, server/storage/wal/{encoder,decoder}.go, walpb/record.proto.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.etcd.disk.schema import ENTRY, HARD_STATE, MARKED_SNAPSHOT, LogEntry
 from k8sedu.etcd.disk.wal import HEADER_BYTES, KINDS, Contents, Record, Torn, read
@@ -30,9 +28,9 @@ from k8sedu.etcd.inspection.identity import LOG_OWNER
 from k8sedu.etcd.inspection.reconstruction import describe
 from k8sedu.etcd.wire.protobuf import Message, ProtobufError, decode
 
-Status: TypeAlias = Literal["counts", "overwritten", "torn"]
+type Status = Literal["counts", "overwritten", "torn"]
 """A record "counts" if it is complete, and no later entry has replaced it."""
-PartName: TypeAlias = Literal["length", "type", "crc", "data", "padding"]
+type PartName = Literal["length", "type", "crc", "data", "padding"]
 
 PART_NAMES: tuple[PartName, ...] = ("length", "type", "crc", "data", "padding")
 _TYPE_TAG = 0x08

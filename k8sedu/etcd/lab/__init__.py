@@ -7,8 +7,6 @@ terminal.
 - `follow`: show live what happens when you send requests to a served model with `curl`
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

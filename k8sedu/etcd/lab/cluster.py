@@ -3,8 +3,6 @@
 Each view is a subclass that draws the run; see `k8sedu.stage.widgets.script_lab` for the rest.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import cast
 

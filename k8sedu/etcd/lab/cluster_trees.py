@@ -1,7 +1,5 @@
 """The lab of the two trees on a cluster: what the members commit runs again on one store."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from dataclasses import replace

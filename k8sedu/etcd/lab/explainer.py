@@ -3,8 +3,6 @@
 A cluster records no paths through the trees, so its requests run again on one store; see `trees`.
 """
 
-from __future__ import annotations
-
 from k8sedu.etcd.sim.store_run import store_run
 from k8sedu.etcd.views.explain.cluster import ClusterExplainer
 from k8sedu.etcd.views.explain.store import StoreExplainer

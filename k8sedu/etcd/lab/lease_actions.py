@@ -7,8 +7,6 @@ Left out: a client that remembers its lease on disk. The lab tells a restarted c
 had.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import count

@@ -3,8 +3,6 @@
 This module contains only labels and client commands; the laboratory implements the actions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ A script acts at these times, so they decide which run it gets. They depend only
 not on the steps that the animation shows.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.trace import Step, Trace

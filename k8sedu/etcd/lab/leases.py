@@ -6,8 +6,6 @@ call does not move the time; only `wait` and `back` do.
 A *scene* is a predefined plan; the scene "own" stands for the user's own actions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -20,8 +20,6 @@ Left out: the steps of a request. It is shown once, after it was answered, and o
 line from the index to its records.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from threading import RLock

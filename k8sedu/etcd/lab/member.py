@@ -1,7 +1,5 @@
 """The lab of a member: send writes, cut the power at any step, and see what its disk has kept."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from operator import itemgetter
 

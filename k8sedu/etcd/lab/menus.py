@@ -1,7 +1,5 @@
 """The menus and the controls that all views of a cluster's lab share."""
 
-from __future__ import annotations
-
 from k8sedu.etcd.faults import FAULTS
 from k8sedu.etcd.views.participants import menu_of
 from k8sedu.etcd.views.trees.film import OPEN

@@ -1,7 +1,5 @@
 """The lab of requests: type what each client sends, and pause or crash it in between."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.etcd.lab.cluster import ClusterLab

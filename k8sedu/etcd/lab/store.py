@@ -7,8 +7,6 @@ Undo and a line's ✕ take a command back.
 Left out: time. Nothing happens in a single store between two commands, so this lab has no clock.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The predefined scenarios of the store's lab."""
 
-from __future__ import annotations
-
 from k8sedu.language import Words
 
 KEYS = ("/config", "/hosts", "/jobs", "/nodes/a", "/nodes/b", "/pods/web", "/svc/web")

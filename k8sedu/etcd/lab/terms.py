@@ -3,8 +3,6 @@
 A *beat* is an event of the run that the animation shows, such as a write or a change of role.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import cast

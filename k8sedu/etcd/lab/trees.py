@@ -4,8 +4,6 @@ A cluster records no paths through the trees, so its requests run again on one s
 simulation, which is why these functions are not among the views.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from k8sedu.etcd.lab.store import Laboratory

@@ -9,8 +9,6 @@ Source: etcd 3.5, client/v3/concurrency/{mutex,election,key}.go,
 server/etcdserver/api/{v3lock/lock,v3election/election}.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterator
 from contextlib import closing, contextmanager, suppress
 from typing import Any
@@ -236,7 +234,7 @@ class Concurrency:
         with closing(self._watch_events(watch)) as events:
             next(events, None)
 
-    def _watch_events(self, watch: WatchCreateRequest) -> Generator[Event, None, None]:
+    def _watch_events(self, watch: WatchCreateRequest) -> Generator[Event]:
         """Yield the events of a watch. They end if a compaction cancels the watch."""
         stream = self._live.open_stream(member=self._member)
         try:

@@ -21,8 +21,6 @@ grpc-gateway's streams (one JSON object {"result": …} per line) and its header
 Left out: etcd's users and roles.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import socket

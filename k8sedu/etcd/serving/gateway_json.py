@@ -14,8 +14,6 @@ Source: etcd 3.5, api/etcdserverpb/rpc.proto (google.api.http); grpc-gateway 1.1
 (runtime/errors.go); protobuf.dev (JSON mapping).
 """
 
-from __future__ import annotations
-
 import binascii
 import json
 import re

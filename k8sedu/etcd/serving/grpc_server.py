@@ -10,8 +10,6 @@ Source: etcd 3.5, server/embed/serve.go (cmux), api/v3rpc; grpc.io, "Status code
 Left out: etcd's users and roles.
 """
 
-from __future__ import annotations
-
 import hashlib
 import threading
 from collections.abc import Callable, Iterator

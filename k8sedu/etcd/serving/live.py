@@ -13,8 +13,6 @@ Source: etcd 3.5, server/etcdserver/server.go (run), server/embed/config.go (tic
 config.go (ReqTimeout: 7 s).
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable

@@ -15,8 +15,6 @@ Left out: the database. etcd's snapshots contain only the position of the databa
 contain the state itself, so they are larger.
 """
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

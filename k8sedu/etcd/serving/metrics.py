@@ -10,8 +10,6 @@ Left out: durations, and metrics for things that the model does not have: disk l
 gRPC counters.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.etcd.api import StatusResponse

@@ -17,8 +17,6 @@ per line); what an etcd 3.4.23 answered with authentication, with TLS, and at it
 Left out: reads and later compactions, which a watch does not report.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import ssl
@@ -150,7 +148,7 @@ class Remote:
         while not self._stopped.is_set():
             try:
                 self._watch_once()
-            except (OSError, ValueError, KeyError, HTTPException):
+            except OSError, ValueError, KeyError, HTTPException:
                 self._stopped.wait(RECONNECT_DELAY_S)  # etcd has stopped, but may start again
 
     def _watch_once(self) -> None:
@@ -226,7 +224,7 @@ class Remote:
         with self._open_request(path, data, TIMEOUT_S) as response:
             try:
                 answer = json.load(response)
-            except (OSError, ValueError, HTTPException):
+            except OSError, ValueError, HTTPException:
                 answer = None
         if not isinstance(answer, dict):
             raise self._make_error("the response is not from etcd", path)
@@ -267,11 +265,11 @@ def _read_error_message(error: urllib.error.HTTPError) -> str:
     """Return etcd's error message, or otherwise the HTTP error."""
     try:
         body = error.read(4_000).decode(errors="replace")
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return str(error)
     try:
         return str(json.loads(body.partition("Grpc-Trailer")[0])["error"])
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return body if "HTTPS server" in body else str(error)
 
 

@@ -7,8 +7,6 @@ Source: etcd 3.5, api/etcdserverpb/rpc.proto, api/mvccpb/kv.proto, v3lock.proto,
 Left out: users and roles, and membership changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 

@@ -16,8 +16,6 @@ Everything below the log is `k8sedu.raft.sim`. The same seed and parameters give
 every machine.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from functools import partial

@@ -1,7 +1,5 @@
 """The behavior of simulated clients: write, watch, hold a lease, or increment a shared counter."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 from typing import Any, Protocol

@@ -1,7 +1,5 @@
 """What a simulated cluster needs from its clients."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from k8sedu.etcd.watch_options import WatchOptions

@@ -11,8 +11,6 @@ problem.
 member).
 """
 
-from __future__ import annotations
-
 import json
 from collections import deque
 from collections.abc import Callable

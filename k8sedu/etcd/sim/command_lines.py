@@ -4,8 +4,6 @@ A write is done when a member first applies it, whatever its client learns. A cl
 waiting cannot know whether its write will still commit, so that line keeps waiting.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 The member never reads them, so they cannot change a run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -7,8 +7,6 @@ attaches all events of one minute to the same lease.
 Source: etcd 3.5, Documentation, "Lease API"; kube-apiserver, storage/etcd3/lease_manager.go.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.etcd.parameters import Clients

@@ -16,8 +16,6 @@ A term–revision chart uses the (term, revision) of these steps; watch lanes us
 `watch_reconnect`.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from k8sedu.etcd.api import Text, to_bytes

@@ -3,8 +3,6 @@
 Source: etcd 3.5, server/etcdserver/server.go (revokeExpiredLeases), server/lease/lessor.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any, Protocol

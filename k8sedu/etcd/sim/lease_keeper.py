@@ -10,8 +10,6 @@ Source: etcd 3.5, client/v3/lease.go (sendKeepAliveLoop, recvKeepAlive, deadline
 Left out: that etcd's client stays with a silent member until the connection or the stream breaks.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, Protocol
 

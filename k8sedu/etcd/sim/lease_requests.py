@@ -15,8 +15,6 @@ Left out: the answer's way back through the member; a stream that stays open for
 leader.
 """
 
-from __future__ import annotations
-
 from typing import Any, Protocol
 
 from k8sedu.etcd.api import LeaseKeepAliveRequest, LeaseTimeToLiveRequest

@@ -16,8 +16,6 @@ Left out: the files of the WAL; members here only count its records (see `k8sedu
 `k8sedu.etcd.serving.live`).
 """
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Any, NamedTuple
 

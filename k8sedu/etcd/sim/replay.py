@@ -9,8 +9,6 @@ A put changes the index one step before the pages, as in etcd.
 Left out: time. Every step lasts one second.
 """
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left
 from collections.abc import Iterable

@@ -3,8 +3,6 @@
 Each put has frames of the whole store, so the memory grows with the square of the number of puts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

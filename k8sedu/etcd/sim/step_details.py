@@ -2,8 +2,6 @@
 checks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

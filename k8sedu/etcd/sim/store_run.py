@@ -5,8 +5,6 @@ All members apply the same entries, so one store that repeats them has the recor
 Left out: stale reads, which saw an earlier store; alarms, and the writes that they reject.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from bisect import bisect_right

@@ -9,8 +9,6 @@ after it. It also pings only if `DialKeepAliveTime` is set, but the model has no
 a crash.
 """
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING, Any, Protocol
 

@@ -19,8 +19,6 @@ Left out: the error for a lost connection to the leader; the log entry of the an
 watches and error messages wait for it, too.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from random import Random

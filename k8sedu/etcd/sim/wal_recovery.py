@@ -18,8 +18,6 @@ Source: etcd 3.5, server/storage/wal/wal.go (Save, cut, Open), repair.go.
 Left out: damage that no crash can cause; `wal.read` rejects such a log, and it cannot be repaired.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from k8sedu.errors import K8sEduError

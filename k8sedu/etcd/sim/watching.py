@@ -9,8 +9,6 @@ plus one.
 Source: etcd 3.6.6, server/etcdserver/api/v3rpc/{watch,interceptor}.go; client/v3/watch.go (resume).
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import Any, Protocol

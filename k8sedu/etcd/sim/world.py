@@ -19,8 +19,6 @@ server/etcdserver/api/v3rpc/watch.go.
 Left out: authentication.
 """
 
-from __future__ import annotations
-
 import json
 from collections import deque
 from collections.abc import Iterable, Sequence

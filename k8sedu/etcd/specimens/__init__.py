@@ -9,8 +9,6 @@ as etcd wrote them.
 - `timings.json`: failovers and a lease, each with the method of its recording
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -13,19 +13,15 @@ through the parents. The links come from the textbook; with them, reading "every
 7 onward" is a walk to the right.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from itertools import pairwise
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.store.btree import TreeEvent
 from k8sedu.language import plural
-
-Record = TypeVar("Record")
 
 BEGINNING = Revision(0)
 """Smaller than every real revision."""
@@ -54,7 +50,7 @@ class PageView(NamedTuple):
     """Removed revisions whose places are still empty."""
 
 
-class Page(Generic[Record]):
+class Page[Record]:
     """One page; `items` are records in a leaf, child pages in a branch."""
 
     __slots__ = ("holes", "id", "is_leaf", "items", "keys", "next")
@@ -80,14 +76,14 @@ class Page(Generic[Record]):
         )
 
 
-class _PathStep(NamedTuple, Generic[Record]):
+class _PathStep[Record](NamedTuple):
     """A page on the path from the root to a leaf, and its position in its parent."""
 
     page: Page[Record]
     position: int
 
 
-class BPlusTree(Generic[Record]):
+class BPlusTree[Record]:
     """A sorted map from revisions to records; appending costs O(1) on average, finding and deleting
     O(log n).
 

@@ -12,18 +12,13 @@ order.
 Source: Bayer and McCreight, 1972; google/btree, which etcd uses with degree 32 (here `order` 64).
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Iterator
 from itertools import pairwise
-from typing import Any, Generic, NamedTuple, TypeAlias, TypeVar
+from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import plural
-
-Key = TypeVar("Key")
-Value = TypeVar("Value")
 
 
 class OrderError(K8sEduError, ValueError):
@@ -39,7 +34,7 @@ class TreeEvent(NamedTuple):
     nodes: tuple[int, ...]
 
 
-class Node(Generic[Key, Value]):
+class Node[Key, Value]:
     """One node; a leaf has no children. Its ID never changes and is never reused."""
 
     __slots__ = ("children", "id", "keys", "values")
@@ -52,11 +47,11 @@ class Node(Generic[Key, Value]):
         """`children[i]` has the keys between `keys[i - 1]` and `keys[i]`."""
 
 
-_Ancestors: TypeAlias = list[tuple[Node[Key, Value], int]]
+type _Ancestors[Key, Value] = list[tuple[Node[Key, Value], int]]
 """The nodes above a node, from the root down, each with the position of its child on the path."""
 
 
-class BTree(Generic[Key, Value]):
+class BTree[Key, Value]:
     """A sorted map; search, insertion and deletion cost O(log n).
 
     >>> tree = BTree(order=3)
@@ -331,7 +326,7 @@ class BTree(Generic[Key, Value]):
         return None if node.children else depth
 
 
-def _walk_in_order(node: Node[Any, Value], start: Any) -> Iterator[tuple[Any, Value]]:
+def _walk_in_order[Value](node: Node[Any, Value], start: Any) -> Iterator[tuple[Any, Value]]:
     """Yield the keys and values of a subtree in order, from `start` onward."""
     position = bisect_left(node.keys, start) if start is not None else 0
     if not node.children:

@@ -8,8 +8,6 @@ Left out: etcd's other buckets, and the copies of pages that each commit makes. 
 therefore somewhat larger.
 """
 
-from __future__ import annotations
-
 from math import ceil
 
 from k8sedu.etcd.api import KeyValue

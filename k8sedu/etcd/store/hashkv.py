@@ -10,8 +10,6 @@ Source: etcd 3.5, server/storage/mvcc/hash.go (kvHasher), kvstore.go (HashByRev)
 api/mvccpb/kv.proto.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from collections.abc import Set as AbstractSet
 from functools import lru_cache

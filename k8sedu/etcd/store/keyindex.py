@@ -22,8 +22,6 @@ The example from etcd's own source code, put 1, put 2, delete 3, put 4, delete 5
 Source: etcd 3.5, server/storage/mvcc/key_index.go.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -13,8 +13,6 @@ Source: etcd 3.5, server/storage/mvcc/kvstore.go, kvstore_txn.go.
 Left out: the write buffer in front of the backend.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 

@@ -15,8 +15,6 @@ Source: etcd 3.5, server/lease/lessor.go (Grant, Renew, Promote, findExpiredLeas
 findDueScheduledCheckpoints).
 """
 
-from __future__ import annotations
-
 from heapq import heappop, heappush
 from math import ceil, trunc
 from typing import NamedTuple, Protocol

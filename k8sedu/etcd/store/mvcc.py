@@ -8,8 +8,6 @@ Source: etcd 3.5, server/storage/mvcc/kvstore_compaction.go, hash.go; server/etc
 Left out: background compaction; here it is complete when the call returns.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

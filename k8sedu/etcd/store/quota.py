@@ -10,8 +10,6 @@ Source: etcd 3.5, server/etcdserver/api/v3rpc/quota.go, server/etcdserver/apply.
 Left out: the alarm CORRUPT, and the default of 2 GB: without a quota, the model has no limit.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.etcd.api import Alarm, AlarmRequest, LeaseGrantRequest, PutRequest, TxnRequest

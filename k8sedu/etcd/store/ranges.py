@@ -11,14 +11,12 @@ Left out: the order of keys that compare equal. Go's sort does not guarantee one
 key order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.etcd.api import NO_END, KeyValue, RangeRequest, Text, to_bytes
 
-Bounds: TypeAlias = tuple[bytes, bytes | None]
+type Bounds = tuple[bytes, bytes | None]
 """The first key of a range and the first one after it; None for no end."""
 
 SORT_KEYS: dict[str, Callable[[KeyValue], Any]] = {

@@ -11,10 +11,8 @@ Source: etcd 3.5, server/etcdserver/api/v3rpc/key.go (checkRangeRequest, checkPu
 checkTxnRequest, checkIntervals).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.etcd.api import (
     DeleteRangeRequest,
@@ -34,7 +32,7 @@ from k8sedu.etcd.errors import (
 )
 from k8sedu.etcd.store.ranges import SORT_KEYS, SORT_ORDERS
 
-Interval: TypeAlias = tuple[bytes, bytes]
+type Interval = tuple[bytes, bytes]
 """The first key of a deleted range, and the first one after it."""
 
 

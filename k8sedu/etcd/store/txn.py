@@ -9,8 +9,6 @@ before anything is written.
 Source: etcd 3.5, server/etcdserver/apply.go (Txn, compareToPath, checkRequests, applyTxn).
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Iterator
 from typing import NamedTuple

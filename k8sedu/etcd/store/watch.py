@@ -17,11 +17,8 @@ Left out: goroutines and tickers. The driver calls `notify` after each write, an
 `tick_progress` periodically.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Iterator
-from typing import TypeAlias
 
 from k8sedu.etcd.api import Event, Header, KeyValue, WatchCreateRequest, WatchResponse
 from k8sedu.etcd.revision import Revision
@@ -29,8 +26,8 @@ from k8sedu.etcd.store.mvcc import Store
 from k8sedu.etcd.store.ranges import Bounds, bounds
 from k8sedu.etcd.store.watchers import Watcher, Watchers
 
-Change: TypeAlias = tuple[Revision, KeyValue]
-Events: TypeAlias = list[Event]
+type Change = tuple[Revision, KeyValue]
+type Events = list[Event]
 
 STREAM_SIZE = 128
 """Maximum number of responses that wait for a slow reader."""

@@ -8,8 +8,6 @@ search takes only one step.
 Source: etcd 3.5, server/storage/mvcc/watcher_group.go, which uses an interval tree for this.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 
 from k8sedu.etcd.api import Event, FilterType, WatchCreateRequest, WatchResponse

@@ -14,8 +14,6 @@ anything.
 - `wal_bytes`, `wal_film`: a write-ahead log as records and bytes, for the model or a real member
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

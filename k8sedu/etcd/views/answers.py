@@ -1,7 +1,5 @@
 """What etcd answers to a command, in words that stand alone on a slide."""
 
-from __future__ import annotations
-
 from k8sedu.etcd.views.key_labels import (
     HEADLINE_ROOM,
     fit_command,

@@ -5,8 +5,6 @@ The caller creates the cards from a store; this module only draws them.
 Source: etcd documentation, "API".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

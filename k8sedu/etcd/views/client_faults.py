@@ -3,8 +3,6 @@
 In the leader's band, their faults would look like faults of the leader.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.etcd.run_frames import cluster_frame_of

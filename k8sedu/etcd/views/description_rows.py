@@ -3,13 +3,11 @@
 The rows of a time window are built once. Each frame takes those that the playhead has passed.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from math import ceil
 from operator import attrgetter
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from k8sedu.etcd.views.leader_band import NO_LEADER, SILENCE
 from k8sedu.etcd.views.leadership import UNNAMED, Incident, Leadership, Reign
@@ -20,7 +18,6 @@ from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 MAX_EVENTS = 24
 """How many events of one kind a history lists."""
 MAX_EARLIER_FAULTS = 6
-_Event = TypeVar("_Event")
 
 
 class TimedRow(NamedTuple):
@@ -55,7 +52,7 @@ def describe_event(time_us: int, facts: Iterable[Fact], parts: str) -> TimedRow:
     return TimedRow(time_us, StateRow(Words(f"At {time}", f"{time} 时"), tuple(facts), parts))
 
 
-def sample_events(events: Sequence[_Event]) -> Sequence[_Event]:
+def sample_events[Event](events: Sequence[Event]) -> Sequence[Event]:
     """Return all events, or evenly spaced ones if there are too many.
 
     >>> len(sample_events(range(20))), sample_events(range(100))

@@ -1,7 +1,5 @@
 """The strip below the leader's band, which names the faults that have no room at their marks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.etcd.views.client_faults import is_of_client

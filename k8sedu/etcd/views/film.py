@@ -5,11 +5,9 @@ run (`etcd.simulate`) has views of members, terms, leases and transactions. A lo
 or the segments of any log) shows its records and bytes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from pkgutil import resolve_name
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.etcd.views.txn.film import txn_film
@@ -21,7 +19,7 @@ from k8sedu.stage.widgets.run_recipes import Origin
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.verbs import verbs_of
 
-View: TypeAlias = Literal["trees", "txn", "members", "member", "terms", "leases", "requests", "log"]
+type View = Literal["trees", "txn", "members", "member", "terms", "leases", "requests", "log"]
 
 
 def _films_of(system: str) -> dict[str, Callable[..., Document]]:

@@ -3,8 +3,6 @@
 A node's name begins with its kind, such as "key /a" or "lease 7", because a key can be any text.
 """
 
-from __future__ import annotations
-
 import networkx as nx
 
 from k8sedu.etcd.run_frames import cluster_frame_of

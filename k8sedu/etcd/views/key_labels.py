@@ -4,8 +4,6 @@ In boxes, a key has one label in a whole run, from `k8sedu.stage.layout.labels`.
 written with whole keys, and then fitted to its line. A value shows its beginning.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

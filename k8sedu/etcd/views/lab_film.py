@@ -4,8 +4,6 @@ A view has steps only for its own subject. In a lab, every line needs a caption,
 the view skips becomes a *remark*: the previous picture with a new title and caption.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -6,8 +6,6 @@ Every election that was won has a mark with the id `leader/<time_us>`, and every
 id begins with `fault/<time_us>`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import product
 

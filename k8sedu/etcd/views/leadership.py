@@ -6,8 +6,6 @@ that is cut off does not know it at first, so it still counts until it steps dow
 Left out: an old leader that has not heard of its successor yet. It cannot commit anything.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable
 from operator import attrgetter

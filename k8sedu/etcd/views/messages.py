@@ -1,7 +1,5 @@
 """The sequence diagram of an etcd cluster: Raft's, with etcd's commands and answers."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import replace

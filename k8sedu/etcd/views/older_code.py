@@ -3,8 +3,6 @@
 Only older programs use them, through the table in `k8sedu/loading/older_paths.py`.
 """
 
-from __future__ import annotations
-
 from k8sedu.etcd.txn_trace import Comparison
 from k8sedu.etcd.views.key_labels import label_command, printable
 from k8sedu.etcd.views.leadership import KINDS

@@ -1,7 +1,5 @@
 """The members and clients as buttons in a lab, and whether the members have a quorum."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import lru_cache

@@ -4,8 +4,6 @@ A label on a lane can appear only when the playhead has uncovered its place. Unt
 label shows the current state, so that a paused picture never ends on an outdated value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any

@@ -6,8 +6,6 @@ a read in the view of terms, a put in the view of leases, or a fault that change
 Left out: faults that take effect; see `leadership`.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.etcd.etcdserver.entry import KINDS as ENTRIES

@@ -1,7 +1,5 @@
 """The scenario of a cluster's run as text, so that viewers of a film can repeat the run."""
 
-from __future__ import annotations
-
 from k8sedu.etcd.parameters import Parameters, write_scenario
 from k8sedu.trace import Trace
 

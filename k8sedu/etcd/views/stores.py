@@ -1,7 +1,5 @@
 """The store that tables and graphs show: the only one, or the most advanced one of a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

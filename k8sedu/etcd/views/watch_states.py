@@ -1,7 +1,5 @@
 """What a client's watches are doing at one step, for `explain` and for the pictures."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import cast
 

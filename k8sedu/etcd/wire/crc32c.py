@@ -9,8 +9,6 @@ Source: Castagnoli, Bräuer and Herrmann, 1993; polynomial 0x1EDC6F41, reflected
 3720, appendix B.4).
 """
 
-from __future__ import annotations
-
 POLYNOMIAL = 0x82F63B78
 ALL_ONES = 0xFFFFFFFF
 

@@ -12,10 +12,8 @@ PutRequest(key=b'a', value=b'', lease=7, prev_kv=False, ignore_value=False, igno
 Source: the proto3 JSON mapping; etcd 3.5, api/etcdserverpb/rpc.proto (RequestOp, ResponseOp).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.api import (
@@ -55,8 +53,6 @@ _ENUM_ZERO_VALUES = {
 """The zero value of each enumeration; VERSION is the zero value for the target of a comparison, not
 of a sort.
 """
-
-Request = TypeVar("Request")
 
 
 class FormError(K8sEduError, ValueError):
@@ -124,7 +120,7 @@ def encode_latin1(text: str) -> bytes:
         ) from None
 
 
-def from_json(
+def from_json[Request](
     kind: type[Request],
     data: Mapping[str, Any],
     *,

@@ -15,8 +15,6 @@ Source: protobuf.dev/programming-guides/encoding. The tables of fields are in `s
 Left out: groups, packed lists of numbers, maps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 

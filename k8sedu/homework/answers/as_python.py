@@ -11,8 +11,6 @@ again with the real IPython and a real shell.
 Source: IPython's `inputtransformer2`, for prompts and indented cells, and its list of magics.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import textwrap
@@ -206,7 +204,7 @@ def _find_invalid_line(source: str) -> int | None:
             ast.parse(source)
         except SyntaxError as error:
             return (error.lineno or 1) - 1
-        except (ValueError, RecursionError, MemoryError):
+        except ValueError, RecursionError, MemoryError:
             return -1
     return None
 

@@ -6,8 +6,6 @@ judges are not in the sandbox, so a released statement may fail there; the next 
 `given` gets its true value from the grader.
 """
 
-from __future__ import annotations
-
 import ast
 from functools import lru_cache
 from typing import NamedTuple

@@ -6,8 +6,6 @@ Such a test runs within its own question, because the next answer may reuse the 
 A place is the position of a cell in the assignment, and an index is that in the submitted notebook.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.homework.answers.as_python import runnable

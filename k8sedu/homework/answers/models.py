@@ -11,8 +11,6 @@ Whatever the reference solutions use is meant for students, and stays as it is.
 Left out: a student who copies the text of the model. Define a secret one in the hidden tests.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The names that a piece of code binds and needs, and the names that each answer should bind."""
 
-from __future__ import annotations
-
 import re
 import symtable
 import warnings
@@ -35,7 +33,7 @@ def names_of(source: str) -> Names:
         warnings.simplefilter("ignore")
         try:
             top = symtable.symtable(source, "cell", "exec")
-        except (SyntaxError, ValueError, RecursionError, MemoryError):
+        except SyntaxError, ValueError, RecursionError, MemoryError:
             return Names()
     tables = [top]
     gives = set()

@@ -6,8 +6,6 @@ Source: JupyterLab, which keeps dropped pictures as `attachments` of a cell.
 Left out: pictures in separate files or on the web; the student gets a note.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64encode
 from collections.abc import Iterator, Mapping, Sequence

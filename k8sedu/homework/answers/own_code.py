@@ -11,8 +11,6 @@ A released cell is one as students received it, and a place is its position in t
 `names_of(code).gives` are the names that the code binds.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache

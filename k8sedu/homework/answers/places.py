@@ -11,8 +11,6 @@ Source: nbgrader's issues 424 and 1546 on cells without metadata; the notebook f
 gives cells their ids.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import lru_cache
@@ -81,7 +79,7 @@ class Places(NamedTuple):
 
     def locate_cells(self, submitted: Notebook) -> list[int | None]:
         """Return the position in the assignment of each cell of a notebook."""
-        return list(map(self.of, submitted.cells, submitted.data["cells"]))
+        return list(map(self.of, submitted.cells, submitted.data["cells"], strict=False))
 
     def is_untouched(self, cell: Cell, place: int) -> bool:
         """Return True if the cell still has the released text. The line with the seed is ignored,

@@ -1,7 +1,5 @@
 """Find the code that draws an answer, such as a plot, for the person who marks it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.homework.answers.own_code import Piece

@@ -7,8 +7,6 @@ instructor's notebook, and answers are found anywhere in the notebook: `own_code
 `written` finds written answers.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple

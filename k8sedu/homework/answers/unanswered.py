@@ -4,8 +4,6 @@ Such a file may well have changed: an editor adds spaces, and students empty a c
 name at the top, or install a package.
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.homework.answers.names import find_required_names, names_of

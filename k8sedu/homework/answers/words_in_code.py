@@ -9,8 +9,6 @@ True
 Left out: judging the answer, which a person reads.
 """
 
-from __future__ import annotations
-
 import ast
 import io
 import re
@@ -92,7 +90,7 @@ def _find_comments_and_strings(source: str) -> Iterator[str]:
                 or tokenize.tok_name[token.type] == "FSTRING_MIDDLE"
             ):
                 yield token.string.strip("#'\" \n")
-    except (tokenize.TokenError, SyntaxError, ValueError):
+    except tokenize.TokenError, SyntaxError, ValueError:
         return
 
 

@@ -11,8 +11,6 @@ manual cell is an answer that is graded by hand.
 Source: nbgrader's issues 424 and 1546 on cells without metadata.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Assignments: the instructor's notebook, its questions, and the rules for judging answers."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

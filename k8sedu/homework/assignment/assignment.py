@@ -13,8 +13,6 @@ so feedback can repeat the question.
 Source: nbgrader 0.9, nbgraderformat/v3.py (validate_cell, validate_nb).
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping
@@ -452,7 +450,7 @@ def has_only_direct_calls(notebook: Notebook) -> bool:
         names = Assignment("", notebook, (), tests).namespace(student=REFERENCE[0], seed=0)
         direct = (test for test in tests.values() if test.live and test.live.direct)
         claims = [claim for test in direct for claim in checks(test, names).claims]
-    except (AssignmentError, SplitError):
+    except AssignmentError, SplitError:
         return False
     return not any(isinstance(claim.call, IndirectCall) for claim in claims)
 

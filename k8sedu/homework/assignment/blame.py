@@ -15,8 +15,6 @@ Any bug at all fails the most basic rule, so a failure alone does not show that 
 Left out: a mistake that shows only where two rules meet. Both of them fail.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence, Set
 from typing import NamedTuple
 

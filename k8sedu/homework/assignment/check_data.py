@@ -12,11 +12,9 @@ item | yours | expected
 True
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from html import escape
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 
 class Table(NamedTuple):
@@ -34,7 +32,9 @@ class Table(NamedTuple):
         """Return the table for a terminal."""
         lines = (self.columns, *self.rows)
         widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
-        return "\n".join(" | ".join(map(str.ljust, line, widths)).rstrip() for line in lines)
+        return "\n".join(
+            " | ".join(map(str.ljust, line, widths, strict=False)).rstrip() for line in lines
+        )
 
     def html(self) -> str:
         """Return the table as HTML."""
@@ -48,7 +48,7 @@ def _render_row(tag: str, texts: Iterable[str]) -> str:
     return f"<tr>{cells}</tr>"
 
 
-Data: TypeAlias = Table
+type Data = Table
 """Any kind of data."""
 
 KINDS: dict[str, type[Data]] = {"table": Table}

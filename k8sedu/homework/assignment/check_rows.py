@@ -1,7 +1,5 @@
 """Show the results of a question's checks in a student's notebook, as text or as HTML."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from html import escape
 from textwrap import indent

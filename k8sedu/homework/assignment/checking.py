@@ -21,15 +21,13 @@ assignment has the same code in both languages. The notebook's language decides 
 Left out: counting attempts. Hints help students learn, and hidden checks make guessing useless.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import partial
 from types import FunctionType
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.blame import Results, classify_faults, corrected_faults, select_hint
@@ -70,7 +68,7 @@ if TYPE_CHECKING:
 
 NOT_GIVEN: Any = object()
 
-Text: TypeAlias = str | tuple[str, str]
+type Text = str | tuple[str, str]
 """A string, or a pair of strings in English and in Chinese."""
 
 

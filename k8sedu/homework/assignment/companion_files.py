@@ -17,8 +17,6 @@ Left out: files that a notebook reads from other places, such as the student's d
 with the same name belongs to the notebook, it is used instead.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

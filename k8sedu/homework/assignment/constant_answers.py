@@ -31,8 +31,6 @@ honest attempt still answers it correctly.
 Left out: lucky guesses, and values without a function, because two honest answers may be the same.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple

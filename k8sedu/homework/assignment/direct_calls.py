@@ -9,8 +9,6 @@ frozenset({'majority'})
 frozenset()
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection, Mapping
 from types import FunctionType

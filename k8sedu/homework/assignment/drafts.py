@@ -26,8 +26,6 @@ a name is part of the text. If the text does not import `check`, the notebook do
 [['# One'], ['### BEGIN SOLUTION\n', 'Because\n', '### END SOLUTION']]
 """
 
-from __future__ import annotations
-
 import ast
 import hashlib
 import json

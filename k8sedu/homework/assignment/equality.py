@@ -17,12 +17,10 @@ counts as 0. Integers have no tolerance.
 Source: math.isclose for the tolerance; pandas.testing for tables.
 """
 
-from __future__ import annotations
-
 import cmath
 import math
 from fractions import Fraction
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment.shown_values import format_briefly
 from k8sedu.homework.sandbox.inside.labelled_values import kind_of
@@ -35,7 +33,7 @@ ROUNDING_ERROR_RANGE = (1e-18, 1e-12)
 Smaller numbers may be physical constants.
 """
 
-Number: TypeAlias = int | float | complex | Fraction
+type Number = int | float | complex | Fraction
 
 
 def is_same(met: Any, expected: Any, tolerance: float = TOLERANCE) -> bool:

@@ -16,8 +16,6 @@ Source: nbconvert's template `python/index.py.j2`.
 Left out: outputs, which an export does not have.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -11,8 +11,6 @@ its own notebook.
 Left out: secrecy. Students can read the file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from hashlib import sha256

@@ -7,8 +7,6 @@ not locked, task cells, and cell names that say nothing about their question. `u
 Source: nbgrader 0.9, nbgraderformat/v1.py to v3.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

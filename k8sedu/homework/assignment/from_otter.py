@@ -13,8 +13,6 @@ Source: Otter-Grader 6, "Notebook Format" of Otter Assign, and "Test Files" for 
 Left out: notebooks for R, Otter's plugins, and its exports to PDF.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -480,7 +478,7 @@ def comparison(value: ast.expr, shown: str) -> str:
     try:
         ast.literal_eval(text)
         expected = ast.parse(text, mode="eval").body
-    except (ValueError, SyntaxError, TypeError):
+    except ValueError, SyntaxError, TypeError:
         # The output is not a literal, so compare it as text.
         return f"repr({ast.unparse(value)}).split() == {shown.split()!r}"
     return ast.unparse(ast.Compare(value, [ast.Eq()], [expected]))

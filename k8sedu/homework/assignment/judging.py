@@ -18,8 +18,6 @@ for something that JSON lacks, such as a table; `kind_of` returns its kind, or "
 ''
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Sequence

@@ -8,8 +8,6 @@ A notebook without that cell sets them in its own metadata: `{"k8sedu": {"limits
 Left out: a memory limit for each cell, because all cells share one process.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -20,8 +20,6 @@ if it consists of a marker's words and nothing else. In checks and answers, a la
 Source: nbgrader 0.9, "Creating assignments"; Otter-Grader, "Notebook Format" of Otter Assign.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterator, Mapping, Sequence

@@ -18,8 +18,6 @@ Source: nbgrader 0.9, docs "Creating assignments", nbgraderformat/v3.py,
 preprocessors/clearsolutions.py.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os
@@ -236,7 +234,7 @@ def parse(content: bytes, *, name: str = "notebook") -> Notebook:
 def _decode_json(content: bytes, name: str) -> Any:
     try:
         data = json.loads(content.decode("utf-8-sig"))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         try:
             data = recover_json(content, name)
         except UnreadableError as error:

@@ -11,8 +11,6 @@ Source: nbformat's `v4/convert.py`, for notebooks of format 3; git's documentati
 are presented".
 """
 
-from __future__ import annotations
-
 import json
 import re
 import zlib

@@ -6,8 +6,6 @@ possible, or if the cell has no `check`, it earns all points or none, as in nbgr
 and its hidden part are then one check each.
 """
 
-from __future__ import annotations
-
 import builtins
 import io
 import random
@@ -19,7 +17,7 @@ from contextlib import ExitStack, chdir, contextmanager, redirect_stdout, suppre
 from copy import deepcopy
 from tempfile import TemporaryDirectory
 from types import CodeType
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.homework.assignment.checking import (
     Answer,
@@ -35,7 +33,7 @@ from k8sedu.homework.assignment.scopes import LiveTest
 from k8sedu.homework.sandbox.inside.shared_containers import is_changeable
 from k8sedu.language import Words
 
-Key: TypeAlias = tuple[int, str, int]
+type Key = tuple[int, str, int]
 """The line of a check, its label, and the number of times that both have occurred."""
 
 LABELS = {

@@ -1,7 +1,5 @@
 """`judged_by`: make a judge from an author's function."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -4,8 +4,6 @@ A part is named after the whole and its questions, such as `raft-q1-q2`. Its sea
 content, which shows whether it has been edited.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

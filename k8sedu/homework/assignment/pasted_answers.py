@@ -9,8 +9,6 @@ in the grader alike. A program is only read, because running it would not tell i
 "faults = 'at 1s crash n1'"
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from contextlib import suppress

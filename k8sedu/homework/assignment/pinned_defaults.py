@@ -7,8 +7,6 @@ in nbgrader. Assignments from before 0.8.0 have no such call, so they get the or
 '0.8.0'
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from functools import lru_cache

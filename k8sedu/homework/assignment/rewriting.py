@@ -4,8 +4,6 @@ The student's objects live in the sandbox, so some statements become calls of fu
 `__forget__`, which the grader provides when it runs the test.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Collection

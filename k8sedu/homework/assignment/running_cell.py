@@ -1,7 +1,5 @@
 """Inspect the test cell that is running in a notebook: its text, and the variables that it uses."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 from types import FunctionType
 from typing import Any

@@ -15,8 +15,6 @@ data, such as random numbers, may differ between two runs. A direct test only ca
 functions with data (see `direct_calls`).
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import re

@@ -17,8 +17,6 @@ Source: RFC 2104.
 Left out: rotating the secret. A new course has a new one.
 """
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import json

@@ -11,8 +11,6 @@ this direction. The values that the sandbox returns are never pickles
 True
 """
 
-from __future__ import annotations
-
 import json
 import math
 import pickle
@@ -88,7 +86,7 @@ def pack_for_sandbox(value: Any) -> Any:
     try:
         data = pickle.dumps(value)
         packed = Packed(value, data)
-    except (pickle.PicklingError, TypeError, AttributeError, RecursionError):
+    except pickle.PicklingError, TypeError, AttributeError, RecursionError:
         return plain(value)  # a class that only the assignment defines, or a function
     if any(name in data for name in GRADER_ONLY_MODULES):
         return plain(value)
@@ -103,7 +101,7 @@ def is_data(value: Any) -> bool:
         return True
     try:
         data = pickle.dumps(value)
-    except (pickle.PicklingError, TypeError, AttributeError, RecursionError):
+    except pickle.PicklingError, TypeError, AttributeError, RecursionError:
         return False
     return not isinstance(value, Iterator) and not any(name in data for name in GRADER_ONLY_MODULES)
 

@@ -7,8 +7,6 @@ the visible one and `earned`.
 'check(EXAM.checks(), lambda: kept, earns=("q3", 7))'
 """
 
-from __future__ import annotations
-
 import ast
 import re
 

@@ -10,8 +10,6 @@ A labeled value is JSON for something that JSON lacks: a dict whose only key is 
 ('[1, "a", None]', 'nan', '1/3')
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

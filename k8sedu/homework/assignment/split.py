@@ -8,8 +8,6 @@ Source: PrairieLearn's grader, which also passes values between processes (its d
 "python-grader").
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import warnings
@@ -124,7 +122,7 @@ def tree_of(source: str) -> ast.Module | None:
         warnings.simplefilter("ignore")
         try:
             return ast.parse(source)
-        except (SyntaxError, ValueError, RecursionError, MemoryError):
+        except SyntaxError, ValueError, RecursionError, MemoryError:
             return None
 
 

@@ -5,8 +5,6 @@ r"""The top-level statements of the instructor's code, each with the names that 
 (['rows', 'size'], ['rows'])
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import symtable
@@ -87,7 +85,7 @@ def statements(source: str) -> list[Statement]:
     """Return the statements of a cell; none if it is not valid Python."""
     try:
         return [statement(node) for node in parse_without_magics(source).body]
-    except (SyntaxError, ValueError, RecursionError):
+    except SyntaxError, ValueError, RecursionError:
         return []
 
 

@@ -5,8 +5,6 @@ notebook from a teacher is. It keeps an `<img>`. An image also has no later step
 could give an answer away.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from base64 import b64encode

@@ -12,8 +12,6 @@ print('Not answered yet: replace raise NotImplementedError() with your answer.')
 Left out: functions. They raise the error when they are called, and the checks report it.
 """
 
-from __future__ import annotations
-
 import ast
 from typing import Any
 

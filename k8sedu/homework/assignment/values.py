@@ -10,8 +10,6 @@ kind: Pod
 A long value stays an expression, which the student can print.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterable, Iterator
@@ -117,5 +115,5 @@ def _evaluate(expression: str, given: Any) -> Any:
             if not isinstance(node, ARITHMETIC + OPERATORS) and getattr(node, "id", "") != "given":
                 return None
         return eval(compile(tree, "<question>", "eval"), {"given": given})  # the instructor's text
-    except (SyntaxError, LookupError, TypeError, ValueError, ArithmeticError):
+    except SyntaxError, LookupError, TypeError, ValueError, ArithmeticError:
         return None

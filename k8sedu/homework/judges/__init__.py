@@ -29,8 +29,6 @@ because answers such as schedules and timeouts are text and numbers. A function 
 matters is called in the sandbox, in every situation, and the judge gets a table.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

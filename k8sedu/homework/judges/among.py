@@ -8,8 +8,6 @@ are the same, none of the answers counts.
 'gives the same answer for all arguments, so this one does not count'
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.homework.assignment.constant_answers import IGNORES_ARGUMENTS
@@ -34,7 +32,7 @@ class Among(Judge):
             item = value[self.key]
             items = value.values() if type(value) is dict else value
             first, *others = map(_strip_details, items)
-        except (LookupError, TypeError, ValueError):
+        except LookupError, TypeError, ValueError:
             return describe_mismatch(
                 value,
                 choose_translation(f"an answer for {self.key!r}", f"在 {self.key!r} 处有一个答案"),

@@ -1,7 +1,5 @@
 """The two pictures of scheduling, small enough to show an answer beside the right one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.borg.views.cell_board import PLACING

@@ -5,8 +5,6 @@ machine. Only programs of releases up to 0.4.0 use it.
 True
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.language import Words

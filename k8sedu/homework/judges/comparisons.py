@@ -1,7 +1,5 @@
 """`comparison`: draw a student's result beside the correct one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 

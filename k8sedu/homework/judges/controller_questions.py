@@ -1,7 +1,5 @@
 """The checks and pictures of the assignment on controllers."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any

@@ -12,8 +12,6 @@ can occur, and returns a table of the resulting actions
 Source: `k8sedu.kube.sim.custom`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Mapping, Sequence

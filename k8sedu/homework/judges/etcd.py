@@ -12,8 +12,6 @@ Source: `k8sedu.etcd.etcdserver.server`, whose responses are compared with those
 Left out: clusters. A store's responses do not depend on the number of members.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 The views are imported inside the functions: they load slowly, and grading draws nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 

@@ -4,8 +4,6 @@
 {'a': [2, 3, 2]}
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial

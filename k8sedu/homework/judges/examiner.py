@@ -23,15 +23,13 @@ A *stream* names one independent series of random inputs: "visible" for the chec
 "mixed" for the hidden check of all rules, and "again" for the hidden check of each rule.
 """
 
-from __future__ import annotations
-
 import inspect
 import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from random import Random
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.blame import Result, Results
@@ -50,7 +48,7 @@ from k8sedu.homework.assignment.sent_values import Batch
 from k8sedu.homework.assignment.stills import as_html
 from k8sedu.homework.sandbox.inside.batches import ERROR
 
-Arguments: TypeAlias = tuple[Any, ...]
+type Arguments = tuple[Any, ...]
 
 ATTEMPTS_PER_INPUT = 200
 INLINE_MAX = 60

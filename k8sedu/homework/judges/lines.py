@@ -4,8 +4,6 @@ r"""Accept an answer with several lines as one string or as a list of lines.
 'timeout n1\ntimeout n2'
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -18,12 +18,10 @@ Source: `k8sedu.borg` (Verma et al., EuroSys 2015, sections 2.5 and 3.2) and `k8
 Left out: preemption and constraints, because each check covers one topic.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import lru_cache
 from random import Random
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu import borg
 from k8sedu.borg.cluster_state.jobs import BorgJob, Vector, tasks_of
@@ -52,12 +50,12 @@ from k8sedu.mesos.master import Master, Running
 from k8sedu.workload.jobs import Machine
 from k8sedu.workload.resources import GIB, Resources
 
-Cell: TypeAlias = Mapping[str, Any]
+type Cell = Mapping[str, Any]
 """`machines`, each with `capacity` and `free` as [cores, GB], and `tasks`, each [cores, GB], in
 order of arrival.
 """
 
-Score: TypeAlias = Callable[[Sequence[float], Sequence[float], Sequence[float]], float]
+type Score = Callable[[Sequence[float], Sequence[float], Sequence[float]], float]
 """(free, request, capacity) → score; a higher score is better. Students write functions with the
 same signature.
 """

@@ -9,8 +9,6 @@ Left out: several objects in one answer, because a second one would change the c
 it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from functools import lru_cache

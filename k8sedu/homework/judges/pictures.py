@@ -5,8 +5,6 @@ Each is a single scene of a lesson's view with new words, so no caption, tooltip
 reveal an answer. It is an `<img>`, which Jupyter shows even in a notebook that is not trusted yet.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Literal

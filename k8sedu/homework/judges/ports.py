@@ -10,8 +10,6 @@ request.
 Source: `k8sedu.docker`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from random import Random

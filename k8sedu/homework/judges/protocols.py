@@ -15,8 +15,6 @@ The seed is fixed and the budget is in steps, so the same code gets the same ver
 'gave True, expected what report returns'
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.homework.assignment.check_data import Data, Table

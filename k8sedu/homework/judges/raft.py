@@ -14,8 +14,6 @@ Left out: partial credit for a schedule that is nearly right. To give partial cr
 checks with weights.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from itertools import zip_longest

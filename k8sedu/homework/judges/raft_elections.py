@@ -4,8 +4,6 @@ The runs measure time in ticks, and the longest delay always has the same number
 timeouts that are the same multiple of the delay get the same runs on a fast and on a slow network.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@
 The views are imported inside the functions: they load slowly, and grading draws nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any

@@ -5,8 +5,6 @@ and runs the schedules and timeouts.
 1
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial, reduce
@@ -154,7 +152,7 @@ def _classify_follower(leader: Sequence[int], follower: Sequence[int]) -> str:
     agreed = len(common_log_prefix(tuple(leader), tuple(follower)))
     if agreed == len(follower) or follower != sorted(follower):
         return "alone"
-    if any(map(eq, leader[agreed:], follower[agreed:])):
+    if any(map(eq, leader[agreed:], follower[agreed:], strict=False)):
         return "matching"
     return "start" if set(leader[agreed:]) & set(follower[agreed:]) else "extra"
 

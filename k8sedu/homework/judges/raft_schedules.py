@@ -1,7 +1,5 @@
 """Run a student's Raft schedule once, for all the judges that check it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from itertools import zip_longest

@@ -10,8 +10,6 @@ A student's code cannot reach the folder, because the sandbox contains only the 
 Without a sandbox, the folder is not used.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections import OrderedDict, defaultdict
@@ -20,16 +18,13 @@ from contextlib import suppress
 from functools import lru_cache, wraps
 from hashlib import sha256
 from pathlib import Path
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 from k8sedu.defaults import Defaults, get_defaults
 from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.language import language
 from k8sedu.outputs.fingerprints import digest_installation
-
-P = ParamSpec("P")
-ResultT = TypeVar("ResultT")
 
 RESULTS_MAX = 200
 """Maximum number of results that a process keeps in memory."""
@@ -61,7 +56,7 @@ def prepare_cache_folder(results: Path) -> Path:
     return folder
 
 
-def cache_simulation(
+def cache_simulation[**P, ResultT](
     restore: Callable[[Any], Any],
 ) -> Callable[[Callable[P, ResultT]], Callable[P, ResultT]]:
     """Store the results of the decorated simulation. Its arguments need a unique `repr`, and JSON
@@ -98,7 +93,9 @@ def cache_simulation(
     return decorate
 
 
-def cache_in_memory(maxsize: int) -> Callable[[Callable[P, ResultT]], Callable[P, ResultT]]:
+def cache_in_memory[**P, ResultT](
+    maxsize: int,
+) -> Callable[[Callable[P, ResultT]], Callable[P, ResultT]]:
     """Like `lru_cache`, for a function whose result depends on the default releases."""
 
     def decorate(simulate: Callable[P, ResultT]) -> Callable[P, ResultT]:

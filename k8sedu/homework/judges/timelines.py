@@ -1,9 +1,6 @@
 """States and curves over time, in the colors and shapes of the lessons on Pods and scaling."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TypeAlias
 
 from k8sedu.kube.views.looks import POD_LOOKS, Look
 from k8sedu.kube.views.recent_curves import FLOOR, LEFT, Lane, draw_lanes
@@ -15,7 +12,7 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Icon, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 
-States: TypeAlias = Sequence[tuple[float, Look]]
+type States = Sequence[tuple[float, Look]]
 """Each state with the second at which it begins."""
 
 WIDTH = 760.0

@@ -15,8 +15,6 @@ keeps its own names.
 (None, None)
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from functools import lru_cache

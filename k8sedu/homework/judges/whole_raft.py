@@ -1,7 +1,5 @@
 """The checks and pictures of the assignment in which students write all of Raft."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cache
 from typing import TYPE_CHECKING

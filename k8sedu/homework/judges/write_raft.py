@@ -1,7 +1,5 @@
 """The checks and pictures of the assignment on two functions of Raft."""
 
-from __future__ import annotations
-
 from k8sedu.homework.assignment.checking import Criterion
 from k8sedu.homework.judges.pictures import Picture
 from k8sedu.homework.judges.raft_pictures import TERMS, draw_call

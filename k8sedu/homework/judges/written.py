@@ -12,8 +12,6 @@ and the right answer where a run leaves the table.
 Source: `k8sedu.raft.written`; the names are those of raft.pdf Figure 2.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu import raft

@@ -4,8 +4,6 @@ A kernel cannot write to a cell, so the card always carries the text that the ce
 browser hands it to the JupyterLab extension, or else to the clipboard (`stage/js/answer.js`).
 """
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from hashlib import sha256

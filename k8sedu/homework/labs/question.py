@@ -4,8 +4,6 @@ The checks read only the text of the answer, and simulate it themselves. They ne
 the notebook and the grader agree wherever the notebook is opened.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache

@@ -5,8 +5,6 @@ be what a lab copies: a scenario or a program. These repeat the lines of the que
 have settings, such as a seed. Neither counts, so a student cannot change the question.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Run submissions in the sandbox and judge them, one at a time or for a whole class."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -1,7 +1,5 @@
 """Judge the values that the sandbox has returned for one test cell, and award its points."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 
@@ -125,7 +123,7 @@ def _judge_claim(claim: Claim, call_result: CallResult) -> Verdict:
     for key in claim.call.path:
         try:
             value = item_of(value, key)
-        except (LookupError, ValueError, TypeError, AttributeError):
+        except LookupError, ValueError, TypeError, AttributeError:
             text = Words(f"gave a value without the item {key!r}", f"给出的值没有 {key!r} 这一项")
             return Verdict(text.in_())
     return verdict(claim.judge, value)

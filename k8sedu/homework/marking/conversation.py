@@ -15,8 +15,6 @@ that runs here, on proxies of the student's objects. A *step* is a cell, identif
 a test, identified by its name.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, suppress

@@ -14,8 +14,6 @@ seal that the part had when it was made.
 Left out: merging the changes of both notebooks.
 """
 
-from __future__ import annotations
-
 import glob
 import os
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Read the files of a download, as tasks for the sandbox and as attempts for the record."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from datetime import datetime

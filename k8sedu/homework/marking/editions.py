@@ -10,8 +10,6 @@ Left out: corrections of the course's own assignments in a newer k8sedu. Each st
 edition that they received (`own_edition`).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -5,8 +5,6 @@ If the sandbox stopped something, the student gets a note that helps an honest s
 grader gets a flag.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -262,7 +260,9 @@ def values_of(
     """Run code that may be a student's, and return the values of these names, if they have any."""
     calls = tuple(map(sandbox.Call, names))
     parameters = {} if given is None else {"given": given}
-    job = sandbox.Job(tuple(map(sandbox.Cell, cells, cells.values())), calls, parameters)
+    job = sandbox.Job(
+        tuple(map(sandbox.Cell, cells, cells.values(), strict=False)), calls, parameters
+    )
     job = job._replace(files=files or {})
     answers = sandbox.run(job, limits=LIMITS, unsandboxed=unsandboxed).answers
     return {
@@ -354,7 +354,7 @@ def _read_results(
         if run.endings.get(index, cell.status) == "time"
     }
     convert = partial(_to_call_result, unbound_names, slow_cells)
-    return tuple(map(convert, run.outcome.answers, calls))
+    return tuple(map(convert, run.outcome.answers, calls, strict=False))
 
 
 def _to_call_result(

@@ -1,7 +1,5 @@
 """Run a notebook, in each way that may earn points, and make the calls that its checks need."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextvars import Context
 from functools import partial

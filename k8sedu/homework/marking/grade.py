@@ -8,8 +8,6 @@ The notebooks come from the record, not from the download. A corrected test ther
 the students of earlier downloads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace

@@ -7,8 +7,6 @@ Moodle's list of participants works, too, or you can write it yourself. You must
 because the groups in a class list may be for something else, such as a room.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -4,8 +4,6 @@
 of older releases have no such record; there, a file is recognized by its content.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable, Mapping, Sequence
@@ -87,7 +85,7 @@ def hash_notebook(store: Store, name: str) -> str:
         cells = notebook.cells
         if whole := read_origin(notebook).whole:
             cells += nb.read(path.parent / whole).cells
-    except (nb.NotebookError, OSError):
+    except nb.NotebookError, OSError:
         return ""
     return nb.digest_of(json.dumps([(cell.source, cell.points) for cell in cells]).encode())
 

@@ -11,8 +11,6 @@ Every day that has begun costs the same number of points. Submissions within the
 not late.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta, tzinfo

@@ -6,8 +6,6 @@
 'q1: points set by hand to 3: the task was ambiguous'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.errors import K8sEduError

@@ -12,8 +12,6 @@ fails on its own) is marked as `failed`, for a person to check.
 Source: the grader of PrairieLearn (values between processes); `k8sedu.homework.sandbox`.
 """
 
-from __future__ import annotations
-
 import json
 import threading
 import time

@@ -7,8 +7,6 @@ because a student's own text may follow it.
 ('UNANSWERED', 'OTHER')
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.homework.remarks import Kind, kind_of

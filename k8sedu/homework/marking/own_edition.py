@@ -10,8 +10,6 @@ Left out: an instructor's own notebook. A change to it is a correction, which co
 (`editions`).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

@@ -12,8 +12,6 @@ locked cell `setup` in the notebook generates the parameters, if it is the relea
 If a single student changes this cell, the change has no effect.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -5,8 +5,6 @@ They run with the parameters of several students, because a solution may be righ
 and wrong for another.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from k8sedu.homework.assignment.assignment import REFERENCE, Assignment

@@ -5,8 +5,6 @@ The reason why it is not is recorded with the attempt, and such a file never dis
 unanswered handout has its usual feedback.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple

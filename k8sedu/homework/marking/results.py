@@ -5,11 +5,9 @@ was used. `marking` returns it with only the automatic points, and `record.grade
 decisions and the late penalty.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import datetime
-from typing import Any, Literal, NamedTuple, Protocol, TypeAlias
+from typing import Any, Literal, NamedTuple, Protocol
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.check_data import Data, dump_check_data, load_check_data
@@ -18,7 +16,7 @@ from k8sedu.homework.remarks import Kind, Remark, kind_of
 
 FORMAT = "k8sedu homework result 1"
 
-Status: TypeAlias = Literal["graded", "refused", "missing", "failed", "waiting"]
+type Status = Literal["graded", "refused", "missing", "failed", "waiting"]
 """The submission was graded; the file is not a valid submission; nothing was submitted; the grader
 itself failed; or `grade` has not run the submission yet.
 """
@@ -308,7 +306,7 @@ def from_json(data: Mapping[str, Any], where: str) -> Result:
         fields["code"] = tuple((str(name), str(text)) for name, text in fields["code"])
         fields["late"] = Late(**fields["late"])
         fields["notes"] = tuple(fields["notes"])
-        fields["flags"] = tuple(map(_load_remark, fields["flags"], flag_kinds))
+        fields["flags"] = tuple(map(_load_remark, fields["flags"], flag_kinds, strict=False))
         # The results of earlier releases may lack the remaining fields.
         fields["as_typed"] = _to_pairs(fields.get("as_typed", ()))
         fields["bonus"] = _load_override(fields.get("bonus"))

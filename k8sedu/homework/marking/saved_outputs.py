@@ -5,8 +5,6 @@ also have run in a different order, or the output may be forged. So the output e
 a person decides.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.homework.answers.outputs import markup_of

@@ -19,8 +19,6 @@ no estimate.
 Left out: earlier runs. A notebook stores only the last one.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from datetime import datetime
@@ -66,7 +64,7 @@ def _read_last_run_time(cell: Any) -> Iterator[float]:
         if isinstance(times, dict) and isinstance(times.get(key), str):
             try:
                 yield datetime.fromisoformat(times[key]).timestamp()
-            except (ValueError, OverflowError):
+            except ValueError, OverflowError:
                 continue
             return
     if isinstance(colab, dict) and type(colab.get("timestamp")) is int:

@@ -4,8 +4,6 @@ A notebook can tell its runs apart, and give another answer in each. So the visi
 which runs may count, and the grader gets a note if these runs disagree about a hidden check.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Say what is still missing from the grades of a class."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from pathlib import Path
 

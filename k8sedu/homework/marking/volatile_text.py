@@ -8,8 +8,6 @@
 Left out: random values and times that a student's code puts into its own messages.
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.homework.remarks import reword

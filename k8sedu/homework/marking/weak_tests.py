@@ -4,8 +4,6 @@ Most of them show when the instructor's solution runs, because it is the first t
 own comparison (`conversation`). The others show in the text of a test.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 

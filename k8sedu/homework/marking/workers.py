@@ -6,8 +6,6 @@ in progress are tried again, one at a time. This identifies the submission that 
 marked as `failed`, and the others are graded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import CancelledError, Executor, Future, as_completed
 from concurrent.futures.process import BrokenProcessPool
@@ -72,7 +70,7 @@ def _run_on_executor(
         for future in as_completed(futures):
             try:
                 result = future.result()
-            except (Exception, CancelledError):
+            except Exception, CancelledError:
                 lost_tasks.append(futures[future])
             else:
                 yield result

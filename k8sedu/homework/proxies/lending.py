@@ -5,8 +5,6 @@ such as a lambda or a mock, stay here, because they may refer to expected values
 can call them and use their public attributes, and each use is a message.
 """
 
-from __future__ import annotations
-
 import io
 import math
 import operator

@@ -6,8 +6,6 @@ line of a test whose arguments the student's code changes, because they may be e
 The other side is `k8sedu.homework.sandbox.inside.serving`.
 """
 
-from __future__ import annotations
-
 import gc
 import json
 import math
@@ -21,7 +19,7 @@ from contextlib import contextmanager, suppress
 from copy import copy
 from dataclasses import dataclass, field
 from itertools import count
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment.checking import Answer
 from k8sedu.homework.assignment.judging import AnswerError, plain
@@ -71,7 +69,7 @@ class Site(NamedTuple):
     operation: str
 
 
-Sites: TypeAlias = frozenset[Site]
+type Sites = frozenset[Site]
 
 
 @dataclass
@@ -279,7 +277,7 @@ class Link:
         try:
             reply: dict[str, Any] = json.loads(line or b"", parse_constant=int)
             classes = reply["classes"]
-        except (ValueError, LookupError, TypeError, RecursionError):
+        except ValueError, LookupError, TypeError, RecursionError:
             self.is_forged = True
             self.stop(make_refusal("forged"))
         with self._stop_if_unreadable():

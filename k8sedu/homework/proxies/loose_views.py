@@ -4,8 +4,6 @@ Many correct answers return a view, as `table.to_numpy()` does. The copy has the
 verdict can differ only if one of the two changes, or if the test asks about their memory.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable
 from contextlib import suppress

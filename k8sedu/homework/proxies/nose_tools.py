@@ -4,8 +4,6 @@ on current Python. Its assertions were those of `unittest`, with other names.
 >>> modules()["nose.tools"].assert_almost_equal(0.1 + 0.2, 0.3)
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from types import ModuleType

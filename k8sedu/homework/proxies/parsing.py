@@ -12,8 +12,6 @@ mutable value from earlier in this message.
 {'a': (1, 2.5)}
 """
 
-from __future__ import annotations
-
 import math
 import re
 from binascii import a2b_base64

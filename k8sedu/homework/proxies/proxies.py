@@ -9,8 +9,6 @@ operations use the object's data instead, such as the items of a named tuple. Th
 runs only where the instructor's own solution needs that (`Remote.permits`).
 """
 
-from __future__ import annotations
-
 import builtins
 import operator
 import sys

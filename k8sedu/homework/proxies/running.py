@@ -4,8 +4,6 @@
 Jupyter might give another verdict.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import sys
@@ -292,5 +290,5 @@ def _to_refusal(error: BaseException, live: LiveTest) -> Refusal:
 def _format_safely(convert: Any, value: Any) -> str:
     try:
         return str(convert(value))
-    except (Exception, Stopped):  # a student's own `__repr__` may fail
+    except Exception, Stopped:  # a student's own `__repr__` may fail
         return "?"

@@ -4,8 +4,6 @@ seed of random numbers. Each exists on both sides, and only what the test means 
 A *doubt* tells the grader that Jupyter might give another verdict.
 """
 
-from __future__ import annotations
-
 import builtins
 import inspect
 import io
@@ -89,7 +87,7 @@ class _Main(ModuleType):
     def __getattr__(self, name: str) -> Any:
         try:
             return self._around.names[name]
-        except (KeyError, NameError):
+        except KeyError, NameError:
             raise AttributeError(name) from None
 
     def __setattr__(self, name: str, value: Any) -> None:

@@ -5,8 +5,6 @@ interrupts a request at its limit. If that fails, as in a loop inside `sum`, thi
 worker, and `marking.conversation` runs the notebook again without the cell or the test.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any

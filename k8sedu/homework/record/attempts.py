@@ -3,8 +3,6 @@
 A file that the grader refuses never displaces work, and never gives its time to earlier work.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 

@@ -5,8 +5,6 @@ cells and of the student's code that they use, and a test of its cells and of th
 that they use. Any other influence shows in the automatic points, which are compared, too.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping, Sequence
 

@@ -5,8 +5,6 @@ Nothing here guesses which: if a student's row and the counted attempt disagree,
 The same holds if a change of groups leaves open whose notebook an attempt is.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 from enum import Enum

@@ -7,8 +7,6 @@ changed bytes inside a row, so every fact and every file has a checksum.
 Source: sqlite.org, "Write-Ahead Logging" and "File Locking And Concurrency".
 """
 
-from __future__ import annotations
-
 import json
 import sqlite3
 import sys
@@ -97,7 +95,7 @@ class Database:
         row = self._connection.execute(query, (digest,)).fetchone()
         try:
             return zlib.decompress(row[0]) if row else None
-        except (zlib.error, TypeError):
+        except zlib.error, TypeError:
             raise report_damage(self.path, "a stored file is altered") from None
 
     def _read_picture(self, digest: str) -> str:

@@ -3,8 +3,6 @@
 A decision's `matter` is its kind, and its `basis` is the answer and the test that the grader saw.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple

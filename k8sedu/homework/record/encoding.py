@@ -1,7 +1,5 @@
 """Convert facts to JSON data and back, by the types of their fields."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import cache
 from types import UnionType

@@ -1,7 +1,5 @@
 """Explain a grade line by line, with the number of each fact that a grader can withdraw."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 

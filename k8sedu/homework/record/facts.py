@@ -3,13 +3,11 @@
 The names of the classes and of their fields are the stored format (`encoding`).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
-from typing import Any, NamedTuple, TypeVar, cast
+from typing import Any, NamedTuple, cast
 
 from k8sedu.homework.marking.results import Change, Result
 from k8sedu.homework.record.moments import Moment
@@ -284,9 +282,6 @@ def map_new_ids(former_ids: Mapping[str, tuple[str, ...]]) -> dict[str, str]:
     return {name: student for student, names in former_ids.items() for name in names}
 
 
-FactT = TypeVar("FactT", bound=Fact)
-
-
 class Facts:
     """The facts of a class, indexed so that one grade takes the same time in a class of any
     size.
@@ -408,7 +403,7 @@ class Facts:
             return self.senders.origin_of(attempt.id)
         return self.senders.update_origin(attempt.origin or Origin((attempt.student,)))
 
-    def select(self, kind: type[FactT], *students: str) -> list[FactT]:
+    def select[FactT: Fact](self, kind: type[FactT], *students: str) -> list[FactT]:
         """Return the facts of one kind about these students, oldest first, even withdrawn ones."""
         facts: list[Fact] = []
         for student in students:
@@ -416,7 +411,7 @@ class Facts:
                 facts += self._index.get((kind, name), ())
         return cast("list[FactT]", sorted(facts, key=lambda fact: fact.number))
 
-    def latest(self, kind: type[FactT], student: str) -> FactT | None:
+    def latest[FactT: Fact](self, kind: type[FactT], student: str) -> FactT | None:
         """Return the newest fact of one kind about a student."""
         return next(reversed(self.select(kind, student)), None)
 

@@ -1,7 +1,5 @@
 """A results folder: its facts, and the transactions that add to them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from datetime import datetime

@@ -18,8 +18,6 @@ A decision's `matter` is its kind, its `target` is a question or a written answe
 is what the grader saw.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ the download, and `listed_time` that in the class list. `fault` says why there i
 `problem` also covers one that the grader refuses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Turn the options of `grade`, or a program's `LatePolicy`, into the rule that is recorded."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """Follow the students and the groups of a class through several downloads and class lists."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime

@@ -10,8 +10,6 @@ in three steps that can be interrupted anywhere:
 The students' files stay as a backup.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -72,7 +70,7 @@ def write_class_file(folder: Path, *, is_complete: bool) -> None:
 def _read_json(path: Path, supported_format: int | str) -> dict[str, Any]:
     try:
         data = json.loads(path.read_text(encoding="utf-8-sig"))
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return {}
     except ValueError:
         raise report_damage(path, "it is not valid JSON") from None
@@ -91,7 +89,7 @@ def read_student_file(path: Path) -> list[Result]:
     try:
         data = escape_controls_in_json(_read_json(path, FORMAT))
         return [from_json(result, path.name) for result in (data["result"], *data["history"])]
-    except (ResultError, KeyError, TypeError):
+    except ResultError, KeyError, TypeError:
         raise ResultError(
             f"{path} is damaged; restore it from a backup, or remove it to grade the submission"
             " again without its manual points"
@@ -115,7 +113,7 @@ def read_older_folder(folder: Path) -> tuple[Facts, dict[str, bytes]]:
     files = _record_copies(facts, folder)
     try:
         _record_class(facts, folder, class_data, results)
-    except (KeyError, TypeError, AttributeError):
+    except KeyError, TypeError, AttributeError:
         raise report_damage(folder / CLASS_FILE, "a field is missing or invalid") from None
     notebooks = {
         notebook.digest: notebook for notebook in _find_notebooks(folder, facts.policy, results)

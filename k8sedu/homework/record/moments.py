@@ -9,8 +9,6 @@ it is in the zone of the machine that recorded it.
 '2026-12-01T18:00:00+00:00'
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import NamedTuple
 

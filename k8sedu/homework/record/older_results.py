@@ -3,8 +3,6 @@
 Up to 0.6.0, a result was the stored form of a grade, and programs can still write one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

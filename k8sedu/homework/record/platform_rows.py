@@ -1,7 +1,5 @@
 """Record what a platform's table says about each student, for `conflicts` to compare."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

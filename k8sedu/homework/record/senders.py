@@ -1,7 +1,5 @@
 """Keep track of who has sent each attempt, while groups and students' ids change."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 

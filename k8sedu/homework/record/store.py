@@ -1,7 +1,5 @@
 """The grades and the settings of a class, as commands and programs read them."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Write the table of grades."""
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """Log each change of a student's points, for the columns `change` and `changed`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from k8sedu.homework.marking.results import Change, Result

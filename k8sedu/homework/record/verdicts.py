@@ -1,7 +1,5 @@
 """Look up what the checks say about a student's attempt, and which questions they have missed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

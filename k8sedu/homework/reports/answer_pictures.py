@@ -1,7 +1,5 @@
 """Draw what a student's answers did, for the feedback page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import reduce
 from typing import Any
@@ -58,7 +56,7 @@ def _draw_claim(claim: Claim, value: Any) -> str:
     """Draw the item that a check reads, such as `looks[0]`. The result has the whole value."""
     try:
         item = reduce(item_of, claim.call.path, value)
-    except (LookupError, ValueError, TypeError, AttributeError):
+    except LookupError, ValueError, TypeError, AttributeError:
         return ""
     return picture_of(claim.judge, item)
 

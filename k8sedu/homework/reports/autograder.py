@@ -21,8 +21,6 @@ Left out: marks without a sandbox, unless you ask for them in `run_autograder`. 
 removed from the folder, but not from the memory of this process.
 """
 
-from __future__ import annotations
-
 import importlib.metadata
 import io
 import json
@@ -314,5 +312,5 @@ def _read_senders(metadata: Path) -> list[str]:
         return [
             str(user[key]) for key in ("email", "sid", "name") for user in users if user.get(key)
         ]
-    except (OSError, ValueError, LookupError, AttributeError, TypeError):
+    except OSError, ValueError, LookupError, AttributeError, TypeError:
         return []

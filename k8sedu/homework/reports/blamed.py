@@ -1,7 +1,5 @@
 """Find the checks that name a student's mistakes, among all those that fail because of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 from typing import NamedTuple

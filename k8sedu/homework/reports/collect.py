@@ -7,8 +7,6 @@ a single notebook, its files are stored unchanged, for a person to sort.
 Left out: fetching the download, which needs different credentials for every platform.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections import Counter

@@ -5,8 +5,6 @@ Case, spaces and punctuation do not matter, except inside a number.
 Left out: splitting Chinese text into words. A run of Chinese characters counts as one word.
 """
 
-from __future__ import annotations
-
 import re
 from unicodedata import normalize
 

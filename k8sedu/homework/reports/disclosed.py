@@ -14,8 +14,6 @@ Left out: late submissions, and students without a deadline. Use `reveal` after 
 submission.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 

@@ -8,8 +8,6 @@ Left out: importing the change. To change points, use the table for written answ
 column for the reason.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import Path
 
@@ -62,7 +60,7 @@ def describe_table_edits(
     )
     try:
         table = Table(read_saved(grades, columns).lines, columns, where=grades.name, least=1)
-    except (OSError, TableError, TextInputError):
+    except OSError, TableError, TextInputError:
         return
     directory = Directory(map(Student, marks))
     rows = [(line, row) for line, row in table if isinstance(row, dict)]

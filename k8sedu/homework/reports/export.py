@@ -10,8 +10,6 @@ nbgrader 0.9, plugins/export.py (columns) and api.py (Gradebook).
 Left out: uploading. It needs credentials for each platform, which do not belong in this program.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import json

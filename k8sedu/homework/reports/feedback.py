@@ -11,8 +11,6 @@ dark theme.
 Left out: a page for the whole class. Open `grades.csv` in a spreadsheet instead.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
@@ -560,7 +558,7 @@ def write(
         _write_page, f"{assignment.name}.ipynb", folder, language=language, reveal=reveal
     )
     if len(all_results) < MIN_PAGES_FOR_POOL:
-        yield from map(task, contents, all_results, digests)
+        yield from map(task, contents, all_results, digests, strict=False)
         return
     import_models(assignment.notebook.content, f"{assignment.name}.ipynb")
     with pool(min(processors(), len(all_results)), fork=True) as processes:

@@ -3,8 +3,6 @@
 Left out: the points of single checks, because nbgrader stores points per cell.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Any

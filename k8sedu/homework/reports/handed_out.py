@@ -5,8 +5,6 @@ them, with a note. Adding a student does not: the others would seem to have a no
 never got.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Two ways to write the same formula can round differently, and so choose differen
 machines are equally good.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 

@@ -6,8 +6,6 @@ Both leave the expected values out of the test's code. Otter takes them from sav
 Source: nbgrader 0.9, "Autograder tests cells with automatically generated tests".
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Find tests that read a lab. The grader cannot repeat them, because a notebook has no clicks."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -10,8 +10,6 @@ were imported. So only a grader's new edits count: neither an untouched row nor 
 table reverts a later correction. If two graders edit the same row, the last import counts.
 """
 
-from __future__ import annotations
-
 import csv
 import hashlib
 import io

@@ -4,8 +4,6 @@ The column `mark` is not a grade, but the fingerprint of an exported row. It ide
 and shows which cells the grader has edited, so that an old table cannot undo a later correction.
 """
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Callable, Iterator, Mapping

@@ -6,8 +6,6 @@ And a test may pass only if the cells run in another order. Each mistake is one 
 cause and its place.
 """
 
-from __future__ import annotations
-
 import ast
 import math
 import re

@@ -3,8 +3,6 @@
 A platform's download and our upload have the same form, so their content distinguishes them.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re
@@ -27,7 +25,7 @@ SCORES = re.compile(r"[\w-]+: -?[\d.]+/[\d.]+")
 def _is_draft(data: bytes) -> bool:
     try:
         return not drafts.is_edited(nb.parse(data).data)
-    except (K8sEduError, AttributeError, KeyError, TypeError):
+    except K8sEduError, AttributeError, KeyError, TypeError:
         return False
 
 
@@ -137,7 +135,7 @@ def _read_rows(data: bytes) -> list[list[str]]:
         text = decode(data, "the table")
         separator = "\t" if "\t" in text.partition("\n")[0] else ","
         return list(csv.reader(io.StringIO(text), delimiter=separator))
-    except (K8sEduError, csv.Error):
+    except K8sEduError, csv.Error:
         return []
 
 

@@ -10,8 +10,6 @@ Left out: strings that the student's own functions decode. `executes_packed_code
 answers, too, but not what they run.
 """
 
-from __future__ import annotations
-
 import ast
 import base64
 import binascii
@@ -123,7 +121,7 @@ def _try_decodings(content: bytes) -> Iterator[bytes]:
     for decode in DECODINGS:
         try:
             decoded = decode(content)
-        except (ValueError, EOFError, OSError, binascii.Error, zlib.error, lzma.LZMAError):
+        except ValueError, EOFError, OSError, binascii.Error, zlib.error, lzma.LZMAError:
             continue
         if decoded:
             yield decoded

@@ -1,7 +1,5 @@
 """Label a feedback page with the submission that it grades, so that it is returned for no other."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

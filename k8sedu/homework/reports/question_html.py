@@ -1,7 +1,5 @@
 """Repeat a question on the feedback page, with the values that the student was given."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from html import escape
@@ -46,5 +44,5 @@ def _convert_prose(text: str) -> str:
         from k8sedu.markup.prose import html_of
 
         return html_of(text)[0]
-    except (ImportError, K8sEduError):
+    except ImportError, K8sEduError:
         return f"<pre>{escape(text)}</pre>"

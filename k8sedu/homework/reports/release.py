@@ -9,8 +9,6 @@ and the form of embedded pictures.
 Left out: uploading. Every learning platform accepts a folder with one notebook per student.
 """
 
-from __future__ import annotations
-
 import ast
 import copy
 import json

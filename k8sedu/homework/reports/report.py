@@ -12,8 +12,6 @@ of them have been graded, because the missing ones would distort the average.
 Left out: comparisons between terms.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ A module's name is not always its package's (`sklearn` comes from scikit-learn),
 could install a stranger's code. So the names come from the packages installed on this machine.
 """
 
-from __future__ import annotations
-
 import ast
 import importlib.metadata
 import sys

@@ -17,8 +17,6 @@ Source: instructure/canvas-lms, app/models/abstract_assignment.rb
 Left out: Blackboard and Gradescope, which do not accept such an archive.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

@@ -17,8 +17,6 @@ with grade data".
 Left out: Moodle's scales, which consist of words instead of numbers. They are rejected.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from collections import UserString

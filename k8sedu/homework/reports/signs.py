@@ -10,8 +10,6 @@ differs from the given one in a few lines, such as a corrected manifest.
 Left out: written answers in other words. To compare two of them, read them.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections import Counter

@@ -22,8 +22,6 @@ Source: Schleimer, Wilkerson, Aiken: Winnowing (2003).
 Left out: written answers. To compare two of them, read them.
 """
 
-from __future__ import annotations
-
 import hashlib
 import io
 import keyword
@@ -92,7 +90,7 @@ def tokens(code: str) -> list[tuple[str, int]]:
             word = _normalize_token(token)
             if word:
                 token_list.append((word, token.start[0]))
-    except (tokenize.TokenError, SyntaxError, ValueError):
+    except tokenize.TokenError, SyntaxError, ValueError:
         pass  # the tokens before the error are compared
     return token_list
 

@@ -5,8 +5,6 @@ class, but `ring.degree(0)` reads a graph through a method of a library. The ins
 shows which of the two is the case.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Sequence
 

@@ -9,8 +9,6 @@ module finds the differences.
 q5: the reference solution earns 3 of 3 points with 3 of 4 seeds, but 1 with seed 2
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple

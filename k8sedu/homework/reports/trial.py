@@ -17,8 +17,6 @@ The notebook of the first student also shows mistakes that the author of the ass
 notice (see `mistakes`).
 """
 
-from __future__ import annotations
-
 import re
 import runpy
 from collections import Counter, defaultdict
@@ -27,7 +25,7 @@ from concurrent.futures import Executor
 from functools import lru_cache, partial
 from pathlib import Path
 from statistics import mean, pstdev
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import (
@@ -74,7 +72,7 @@ COMMON_CONSTANTS: tuple[Any, ...] = (True, False, None, 0, 1, "", [], {})
 """Values that a function may return if its author has given up."""
 _NO_ANSWER = CallResult(fault="-")
 
-Misconception: TypeAlias = tuple[Mapping[str, str], Mapping[str, float]]
+type Misconception = tuple[Mapping[str, str], Mapping[str, float]]
 """grade_id → answer, and label of a check → the points that it costs."""
 
 

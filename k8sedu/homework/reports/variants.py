@@ -15,8 +15,6 @@ with its question and the new rule, in English and in Chinese. Then each `-` tex
     +majority = -(-2 * len(logs) // 3)
 """
 
-from __future__ import annotations
-
 import copy
 import re
 from collections.abc import Iterator

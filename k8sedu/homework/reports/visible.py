@@ -6,8 +6,6 @@ this machine has the same edition of the course's own assignment, the tests come
 assignment, so that a file from someone else cannot run its own tests.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 from collections.abc import Iterator, Mapping
@@ -111,7 +109,7 @@ def owner(submitted: Notebook) -> tuple[str, int]:
         # A third value, if there is one, is the language.
         student, seed, *_ = ast.literal_eval(source.partition("=")[2].strip())
         return str(student), int(seed)
-    except (ValueError, SyntaxError, TypeError):
+    except ValueError, SyntaxError, TypeError:
         problem = f"{submitted.name}: the line with STUDENT and SEED is {source[:60]!r}"
         raise AssignmentError(f"{problem}; restore the original line") from None
 

@@ -7,8 +7,6 @@ headings, which could imitate those of the page.
 '<div class="written"><p><strong>No</strong>: &lt;script&gt;</p>\n</div>'
 """
 
-from __future__ import annotations
-
 import re
 from html import escape
 from typing import NamedTuple

@@ -23,8 +23,6 @@ Read in this order:
 9. `troubles`, `causes`: why a sandbox may not work on a machine, or an answer in the sandbox
 """
 
-from __future__ import annotations
-
 import atexit
 import os
 from collections.abc import Iterator

@@ -14,8 +14,6 @@ Source: bubblewrap's manual, bwrap(1). Measured: about 20 ms to start.
 Left out: systems other than Linux.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

@@ -8,8 +8,6 @@ Left out: several jobs at once in one cage. To use more processors, the grader's
 processes, each with its own cage.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import select

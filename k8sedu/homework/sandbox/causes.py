@@ -11,8 +11,6 @@ nothing about a hidden check.
 Left out: errors that the code catches, and those of programs, which are only an exit code here.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

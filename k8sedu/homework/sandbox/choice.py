@@ -1,7 +1,5 @@
 """Choose the kind of sandbox: the first one that passes a trial, or the one that the user names."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import closing, contextmanager

@@ -6,8 +6,6 @@ Left out: waiting for a disk or in a suspended process, which counts as sleeping
 not report the waiting time, so it is estimated from their load.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from io import FileIO

@@ -2,8 +2,6 @@
 programs, the models, and a few environment variables.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import sysconfig

@@ -4,8 +4,6 @@
 after the others have been answered, and its `led` cells run only on request.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re

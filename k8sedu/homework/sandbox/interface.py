@@ -3,8 +3,6 @@
 Verifying these bytes is the same for all kinds, and happens in `talk`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol

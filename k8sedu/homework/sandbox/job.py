@@ -9,14 +9,12 @@ a value of type `None`, `bool`, `int`, `float`, `str`, `list` or `dict`, and can
 Left out: bytes. Use a string instead, such as hexadecimal digits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 
-Ended: TypeAlias = Literal[
+type Ended = Literal[
     "finished", "exited", "time", "memory", "output", "files", "processes", "killed", "crashed"
 ]
 """How a run ended. `exited`: the student's code made Python exit; `killed`: a signal killed the

@@ -8,8 +8,6 @@ entries.
 Left out: processors other than x86-64 and arm64, for which there is no filter.
 """
 
-from __future__ import annotations
-
 import ctypes
 import errno
 import marshal

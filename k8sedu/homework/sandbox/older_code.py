@@ -1,7 +1,5 @@
 """Functions of earlier releases that the grader no longer uses."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from k8sedu.homework.sandbox.inside.patience import LEAST_RATIO, PATIENCE_RATIO

@@ -4,8 +4,6 @@ Its standard input carries the requests, its standard output the results, and it
 what it prints. Each has a thread, because Windows cannot wait for several pipes at once.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import subprocess

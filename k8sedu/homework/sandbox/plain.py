@@ -11,8 +11,6 @@ processes that have started their own session.
 Left out: any other protection against malicious code.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import subprocess

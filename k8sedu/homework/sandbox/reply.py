@@ -10,8 +10,6 @@ Left out: a proof that the function really returned the value, which is not poss
 expected values never enter the sandbox.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any, NamedTuple
 
@@ -82,7 +80,7 @@ def _parse_line(line: bytes, job: Job, word: str) -> tuple[str, int, Any]:
     """Read one line: its type, its cell or call, and its content."""
     try:
         data = _DECODER.decode(line.decode("utf-8"))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise StrangeLineError from None
     if type(data) is not dict or data.get("word") != word:
         raise StrangeLineError

@@ -6,8 +6,6 @@ an end line counts only if every cell and every call has been reported before it
 line is checked, because a student's code could write many of them to keep the grader busy.
 """
 
-from __future__ import annotations
-
 import secrets
 import time
 from collections.abc import Callable, Iterator

@@ -5,8 +5,6 @@ full time limit for each run, a notebook that only waits would hold up the class
 in which the notebook or its tests wait for a processor does not count (`inside.run_queue`).
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager

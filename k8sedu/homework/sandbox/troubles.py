@@ -14,8 +14,6 @@ profiles/apparmor/profiles/extras/bwrap-userns-restrict; apparmor's parser_main.
 Left out: SELinux, which does not block bubblewrap.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 KERNEL = Path("/proc/sys")

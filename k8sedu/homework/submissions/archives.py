@@ -10,8 +10,6 @@ Source: PKWARE, APPNOTE.TXT, appendix D (names in UTF-8 have a flag).
 Left out: RAR and 7z, for which Python has no reader.
 """
 
-from __future__ import annotations
-
 import tarfile
 import zipfile
 import zlib
@@ -92,7 +90,7 @@ def can_unpack(path: Path) -> bool:
             return tarfile.is_tarfile(path)
         with zipfile.ZipFile(path) as zip_file:
             return not any(info.flag_bits & _ENCRYPTED for info in zip_file.infolist())
-    except (zipfile.BadZipFile, OSError, EOFError):
+    except zipfile.BadZipFile, OSError, EOFError:
         return False
 
 

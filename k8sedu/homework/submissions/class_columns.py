@@ -9,8 +9,6 @@ lib/gradebook_exporter.rb; Blackboard Help, "Work offline with grade data".
 Left out: other languages; for such a list, write `student` above the column.
 """
 
-from __future__ import annotations
-
 from k8sedu.text.csv_tables import Column
 
 NUMBERS = (

@@ -15,8 +15,6 @@ the names are then used as ids.
 Left out: lists on several sheets.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from collections import Counter

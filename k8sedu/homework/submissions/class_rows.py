@@ -9,8 +9,6 @@ Source: instructure/canvas-lms, lib/gradebook_exporter.rb; Moodle's language pac
 "Adding students".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from decimal import Decimal

@@ -14,8 +14,6 @@ Source: GitHub Docs, "Create an individual assignment" (a repository is named PR
 Left out: Chinese names in pinyin, unless the class list has them.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -7,8 +7,6 @@ modification time is that of the download; neither counts.
 Left out: archives, which `collect` unpacks.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime, tzinfo

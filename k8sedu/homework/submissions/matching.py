@@ -7,8 +7,6 @@ questions in it, and the grader gets a note.
 Left out: detecting who did the work for whom.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence

@@ -5,8 +5,6 @@ With these notes, feedback is returned under the platform's own names, and you d
 options when you grade.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from pathlib import Path
@@ -44,7 +42,7 @@ def read(folder: Path) -> Notes:
     """Return the notes in a folder of submissions; empty if `collect` did not create it."""
     try:
         return _parse_notes(read_record(folder / FILE))
-    except (OSError, ValueError, LookupError, TypeError, AttributeError):
+    except OSError, ValueError, LookupError, TypeError, AttributeError:
         return Notes()
 
 

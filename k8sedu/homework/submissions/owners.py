@@ -13,8 +13,6 @@ genuine, regardless of the file name. If most seeds in a class do not match, the
 (True, False)
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator
 from pathlib import Path
@@ -72,7 +70,7 @@ def seed_line(source: str) -> Iterator[tuple[str, int]]:
     try:
         student, number, *_ = ast.literal_eval(values.strip())  # the language may follow
         yield str(student), int(number)
-    except (ValueError, SyntaxError, TypeError, RecursionError, MemoryError):
+    except ValueError, SyntaxError, TypeError, RecursionError, MemoryError:
         return
 
 
@@ -82,7 +80,7 @@ def read_owner(path: Path) -> Owner:
     """
     try:
         return owner_of(nb.read(path))
-    except (NotebookError, OSError):
+    except NotebookError, OSError:
         return Owner()
 
 

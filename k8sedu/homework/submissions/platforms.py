@@ -20,8 +20,6 @@ Brightspace Community, "Download assignment submissions".
 Left out: Moodle's downloads of group work, which name only the group.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from datetime import UTC, datetime
@@ -134,7 +132,7 @@ def gradescope(text: str) -> dict[str, tuple[Sender, ...]]:
     try:
         # Read all values as strings: 00123456 is a student's number, not an octal number.
         data = yaml.load(text, Loader=yaml.BaseLoader)
-    except (yaml.YAMLError, RecursionError):
+    except yaml.YAMLError, RecursionError:
         return {}
     folders = data.items() if isinstance(data, dict) else ()
     return {

@@ -9,8 +9,6 @@ A notebook names its owner (`list_owners`). File names only show who *handed it 
 class has such a student.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, tzinfo

@@ -4,8 +4,6 @@ The record keeps all of them, although only one counts for a group. If the group
 later, no student's work is missing.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from itertools import chain

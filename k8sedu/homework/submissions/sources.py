@@ -4,8 +4,6 @@
 'raft.ipynb'
 """
 
-from __future__ import annotations
-
 import atexit
 import tempfile
 import zipfile

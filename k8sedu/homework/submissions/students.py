@@ -15,8 +15,6 @@ student, or none if several could match.
 >>> people.find("eve")
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Inspect the files in a submission. A file that cannot be read counts as empty."""
 
-from __future__ import annotations
-
 from datetime import datetime, tzinfo
 from pathlib import Path
 
@@ -16,7 +14,7 @@ def read_content(path: Path | None) -> bytes:
     """Return the bytes of a file, or none if there is no readable file."""
     try:
         return nb.read_bytes(path) if path else b""
-    except (NotebookError, OSError):
+    except NotebookError, OSError:
         return b""
 
 
@@ -24,7 +22,7 @@ def read_small_text(path: Path) -> str:
     """Return the text of a file, or an empty string if it is unreadable or too large."""
     try:
         return nb.read_bytes(path).decode("utf-8-sig", "replace")
-    except (NotebookError, OSError):
+    except NotebookError, OSError:
         return ""
 
 

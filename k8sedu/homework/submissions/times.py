@@ -8,8 +8,6 @@ Source: nbgrader, converters and exchange (`timestamp.txt`: `2026-12-01 18:00:00
 IANA time zone database.
 """
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime, timedelta, timezone, tzinfo
 from zoneinfo import ZoneInfo
@@ -101,7 +99,7 @@ def zone_of(name: str) -> tzinfo:
         return UTC
     try:
         return ZoneInfo(name.strip())
-    except (ValueError, OSError, LookupError):
+    except ValueError, OSError, LookupError:
         raise ZoneError(
             f"the time zone is {name!r}, expected a name such as Europe/Berlin or Asia/Shanghai"
         ) from None
@@ -136,7 +134,7 @@ def read_stamp(text: str, zone: tzinfo | None = None) -> datetime | None:
     try:
         moment = datetime.fromisoformat(f"{match[1]}T{match[2]}")
         return attach_zone(moment, _parse_zone(match[3], moment, zone) if match[3] else zone)
-    except (ValueError, ZoneError):
+    except ValueError, ZoneError:
         return None
 
 

@@ -12,8 +12,6 @@ Recent releases number the markers in their headers, even if there is only one.
 Source: Moodle, mod/assign/gradingtable.php.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

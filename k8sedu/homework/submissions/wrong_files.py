@@ -3,8 +3,6 @@
 `collect` has nothing else to go by. `grade` uses the grader's own rule (`marking.refusals`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 
@@ -21,7 +19,7 @@ def looks_wrong(path: Path) -> bool:
     """Return True for an unreadable or empty notebook, a lesson, and an unanswered handout."""
     try:
         notebook = nb.read(path)
-    except (NotebookError, OSError):
+    except NotebookError, OSError:
         return True
     if any(cell.solution for cell in notebook.cells):
         return has_released_answers(notebook)

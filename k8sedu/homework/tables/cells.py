@@ -14,8 +14,6 @@ that the value does not have, and no number keeps more than 15 digits.
 Left out: formats with conditions.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from datetime import datetime

@@ -12,8 +12,6 @@ Left out: remarks in parentheses that are only a number, because platforms add t
 assignment this way.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from collections.abc import Iterator, Sequence

@@ -5,8 +5,6 @@ Source: OpenDocument 1.3, part 3, section 9 (tables).
 Left out: tables within cells.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

@@ -11,8 +11,6 @@ with an example. If the names could just as well be in another script, the user 
 [0, 1, 0, 2, 1, 0]
 """
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Sequence

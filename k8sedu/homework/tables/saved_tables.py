@@ -6,8 +6,6 @@ note for the user.
 Left out: .numbers files, which Apple Numbers can export as .xlsx.
 """
 
-from __future__ import annotations
-
 import codecs
 import io
 import re

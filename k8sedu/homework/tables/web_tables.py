@@ -8,8 +8,6 @@ can open.
 Left out: cells that a script creates in the browser.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from html.parser import HTMLParser

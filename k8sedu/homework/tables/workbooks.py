@@ -6,8 +6,6 @@ python-calamine for the rest.
 Left out: .numbers files, which Apple Numbers can export as .xlsx.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -3,8 +3,6 @@
 Source: Microsoft, "Opening CSV UTF-8 files correctly in Excel".
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

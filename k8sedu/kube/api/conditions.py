@@ -8,8 +8,6 @@ Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/api/meta/conditions.go (
 pkg/api/v1/pod/util.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.kube.api.objects.meta import Condition

@@ -3,8 +3,6 @@
 Source: none; a real component names only the object.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from k8sedu.kube.api import selectors

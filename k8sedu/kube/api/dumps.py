@@ -4,8 +4,6 @@ A simulated cluster would otherwise get every Pod twice: once from the dump, and
 controller.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

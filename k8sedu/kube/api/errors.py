@@ -9,8 +9,6 @@ Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/api/errors/errors.go, ap
 (Status), pkg/util/validation/field.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any, NamedTuple

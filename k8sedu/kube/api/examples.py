@@ -1,7 +1,5 @@
 """Three Pods behind a Service: the default manifest of the labs, searches and tests."""
 
-from __future__ import annotations
-
 DEPLOYMENT = """\
 apiVersion: apps/v1
 kind: Deployment

@@ -4,8 +4,6 @@ meant.
 Source: none; these messages are specific to k8sedu.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

@@ -19,13 +19,12 @@ Source: kubernetes, staging/src/k8s.io/api (the types and their JSON names); API
 Left out: `null` is treated as a missing field, as in Go, and is not written back.
 """
 
-from __future__ import annotations
-
 import marshal
 import types
 from collections.abc import Hashable, Mapping
-from functools import cache, lru_cache
+from functools import cache, lru_cache, reduce
 from inspect import get_annotations
+from operator import or_
 from typing import (
     Annotated,
     Any,
@@ -33,8 +32,7 @@ from typing import (
     Literal,
     NoReturn,
     Self,
-    TypeAlias,
-    TypeVar,
+    TypeAliasType,
     Union,
     cast,
     dataclass_transform,
@@ -56,7 +54,6 @@ __all__ = [
     "Time",
     "UnknownFieldError",
     "Value",
-    "ValueT",
     "defaults_of",
     "fields_of",
     "nearest",
@@ -70,7 +67,7 @@ __all__ = [
 EMPTY: Mapping[str, Any] = Frozen()
 """An empty mapping: no labels, no resources, no extra fields."""
 
-Time: TypeAlias = Annotated[str, "a point in time"]
+type Time = Annotated[str, "a point in time"]
 """A string such as 2026-01-31T12:00:00Z."""
 
 
@@ -223,7 +220,6 @@ class Value:
         )
 
 
-ValueT = TypeVar("ValueT", bound=Value)
 _IMMUTABLE = (str, Value, int, types.NoneType)
 
 ACRONYMS = {
@@ -306,9 +302,10 @@ def _compute_defaults(cls: type[Value]) -> tuple[tuple[str, Any], ...]:
 @cache
 def reader(annotation: Any) -> Reader:
     """Return the parser for values of a type; it is created once for each type."""
+    annotation = _resolve_alias(annotation)
     origin = get_origin(annotation)
     arguments = get_args(annotation)
-    if origin in {Union, types.UnionType}:
+    if origin is Union:
         return _make_union_reader(
             [argument for argument in arguments if argument is not type(None)]
         )
@@ -433,6 +430,15 @@ def _find_plain_type(annotation: Any) -> type | None:
     return kinds[0] if len(kinds) == 1 and kinds[0] in {str, int, bool} else None
 
 
+def _resolve_alias(annotation: Any) -> Any:
+    """Return the type behind a `type` statement, also if the alias is a member of a union."""
+    if isinstance(annotation, TypeAliasType):
+        return annotation.__value__
+    if get_origin(annotation) is Union:
+        return reduce(or_, map(_resolve_alias, get_args(annotation)))
+    return annotation
+
+
 def _cache_reader(read: Reader) -> Reader:
     """Return a parser that parses equal values only once and shares the result, because a thousand
     nodes can have the same images. Values are equal if their serialized bytes are.
@@ -505,10 +511,7 @@ def shallow(value: Value | Quantity) -> Any:
         return str(value)
     kind: Any = type(value)
     values = value.__dict__
-    document = {}
-    # A comprehension is slower in Python 3.11.
-    for name, wire in _order_fields(kind, tuple(values)):
-        document[wire] = values[name]
+    document = {wire: values[name] for name, wire in _order_fields(kind, tuple(values))}
     return {**document, **values["extra"]} if "extra" in values else document
 
 
@@ -563,7 +566,9 @@ def has_same_document(ours: Any, theirs: Any) -> bool:
         return True
     if type(ours) is type(theirs):
         if type(ours) is tuple:
-            return len(ours) == len(theirs) and all(map(has_same_document, ours, theirs))
+            return len(ours) == len(theirs) and all(
+                map(has_same_document, ours, theirs, strict=False)
+            )
         if isinstance(ours, Value) and vars(ours).keys() == vars(theirs).keys():
             our_parts = vars(ours)
             their_parts = vars(theirs)

@@ -7,8 +7,6 @@ this for each field, and scripts depend on it. The list of Go types contains the
 Source: kubernetes 1.35, staging/src/k8s.io/api (the JSON tags of the types); Go, encoding/json.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import cache
 from typing import Any

@@ -6,8 +6,6 @@ parses as YAML. An error about a missing apiVersion would be correct, but useles
 cannot be parsed is compared with these known formats.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple

@@ -9,8 +9,6 @@ the same fields and share a class, those in `CONVERTED` are converted. Any other
 becomes a plain `ApiObject`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 

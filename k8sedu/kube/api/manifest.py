@@ -14,12 +14,10 @@ staging/src/k8s.io/apimachinery/pkg/util/yaml/decoder.go.
 Left out: opening files; the caller passes the text, and a name for the errors.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.gc_pauses import pause_gc
@@ -59,9 +57,6 @@ class ManifestError(K8sEduError, ValueError):
 
     def __reduce__(self) -> tuple[Any, ...]:
         return _again, (self.source, self.line, self.problem, self.path)
-
-
-ErrorT = TypeVar("ErrorT", bound=ManifestError)
 
 
 def _again(source: str, line: int, problem: str, path: str) -> ManifestError:
@@ -365,7 +360,7 @@ def _check_strictly(entry: Found) -> ApiObject:
     return entry.object
 
 
-def together(faults: Sequence[ErrorT]) -> ErrorT:
+def together[ErrorT: ManifestError](faults: Sequence[ErrorT]) -> ErrorT:
     """Combine several errors into one, with a line for each."""
     first, *further = faults
     if not further:

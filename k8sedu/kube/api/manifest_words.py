@@ -4,8 +4,6 @@ Errors are English, as those of kubectl are. What k8sedu has worded itself is tr
 of the API server and of the YAML parser stay, so that a reader can search for them.
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.kube.api.manifest import ManifestError

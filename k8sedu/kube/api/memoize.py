@@ -21,19 +21,16 @@ together with it. So the cache needs no eviction and is never outdated.
 ('on n1', 'on n1', 'on n2', 2)
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
-from typing import Any, TypeVar, TypeVarTuple
+from typing import Any
 
-from k8sedu.kube.api.fields import ValueT
-
-Answer = TypeVar("Answer")
-More = TypeVarTuple("More")
+from k8sedu.kube.api.fields import Value
 
 
-def memoized(function: Callable[[ValueT, *More], Answer]) -> Callable[[ValueT, *More], Answer]:
+def memoized[ValueT: Value, *More, Answer](
+    function: Callable[[ValueT, *More], Answer],
+) -> Callable[[ValueT, *More], Answer]:
     """Memoize a function whose first argument is a part of an object. All other arguments must be
     hashable.
 

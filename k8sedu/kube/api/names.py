@@ -6,8 +6,6 @@ the API server's error message, or an empty string if the name is valid.
 Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/util/validation/validation.go; RFC 1123.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from random import Random

@@ -13,15 +13,13 @@ patchMergeKey tags of the types.
 Left out: server-side apply and its managed fields.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.api.errors import ApiError, BadRequestError, InvalidError, go_text
 
-Document: TypeAlias = dict[str, Any]
+type Document = dict[str, Any]
 
 
 class MergeKeyError(ApiError, ValueError):

@@ -3,8 +3,6 @@
 A field that is in no group causes a warning; see `used_fields`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.kube.api.used_fields import prefix_paths

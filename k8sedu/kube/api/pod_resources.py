@@ -11,8 +11,6 @@ AggregateContainerRequests).
 Left out: requests that differ from what a resize has allocated so far.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Literal
 

@@ -14,15 +14,13 @@ CanonicalizeBytes), suffix.go.
 Left out: exponents beyond ±300, which the real parser accepts, although they are never intended.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache, total_ordering
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 
-Format: TypeAlias = Literal["DecimalSI", "BinarySI", "DecimalExponent"]
+type Format = Literal["DecimalSI", "BinarySI", "DecimalExponent"]
 
 NANO = 10**9
 """The number of nano-units in one unit."""

@@ -8,8 +8,6 @@ Here `is_wanted` marks objects that the user wants to create, as opposed to thos
 cluster. An entry `is_exported` if it comes from a dump, and a *fault* is an error in a file.
 """
 
-from __future__ import annotations
-
 import warnings
 from collections import Counter
 from collections.abc import Iterator

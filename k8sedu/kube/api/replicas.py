@@ -4,8 +4,6 @@ A dry run or a routing table creates every Pod in memory, so `replicas: 10000000
 finish. The simulated API server has a limit of its own (`k8sedu.kube.apiserver.capacity`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.kube.api.objects import (

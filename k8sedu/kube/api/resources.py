@@ -7,8 +7,6 @@ use this file as well, so each kind is described in one place.
 Source: see the header of `resources.txt`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from pathlib import Path

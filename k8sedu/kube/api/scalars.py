@@ -2,8 +2,6 @@
 say what was expected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import lru_cache
 from typing import Any

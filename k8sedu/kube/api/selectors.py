@@ -12,8 +12,6 @@ Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/labels/selector.go, pkg/
 apis/meta/v1/helpers.go.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from functools import lru_cache

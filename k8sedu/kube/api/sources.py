@@ -1,20 +1,18 @@
 """Manifests as users pass them: text, files, folders, standard input, dicts, objects, or a list."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from datetime import date
 from os import PathLike
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import MAX_FILE_BYTES, read_text
 from k8sedu.kube.api.objects.meta import ApiObject
 
-Objects: TypeAlias = str | PathLike[str] | ApiObject | Mapping[str, Any] | Iterable["Objects"]
+type Objects = str | PathLike[str] | ApiObject | Mapping[str, Any] | Iterable["Objects"]
 STDIN = Path("-")
 SUFFIXES = {".yaml", ".yml", ".json"}
 CONTENT = re.compile(r"^[ \t]*(?!---[ \t\r]*$)[^\s#]", re.MULTILINE)

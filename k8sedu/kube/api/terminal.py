@@ -9,8 +9,6 @@ Left out: warnings between two objects, where they cannot be distinguished from 
 manifest.
 """
 
-from __future__ import annotations
-
 import re
 
 ESCAPE_SEQUENCE = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")

@@ -6,8 +6,6 @@ installed together with pandas on machines without such a database.
 Source: IANA Time Zone Database 2026a, including older names that are still valid.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime, tzinfo
 from functools import cache
@@ -94,7 +92,7 @@ def rules_of(zone: str) -> tzinfo | None:
     """Return the rules of a time zone, or None if this machine does not have them."""
     try:
         return ZoneInfo(zone)
-    except (ZoneInfoNotFoundError, ValueError):
+    except ZoneInfoNotFoundError, ValueError:
         return None
 
 

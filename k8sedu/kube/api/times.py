@@ -8,8 +8,6 @@ Source: API conventions, "Time"; RFC 3339. The calendar: proleptic Gregorian, co
 years.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

@@ -11,8 +11,6 @@ field counts as ignored, so a field that Kubernetes adds later cannot slip throu
 'this run ignores spec.sessionAffinity of the Service web; use kube.simulate to run a whole cluster'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 

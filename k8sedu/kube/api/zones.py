@@ -3,8 +3,6 @@
 Source: kubernetes, staging/src/k8s.io/component-helpers/node/topology/helpers.go (GetZoneKey).
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.cluster import Node
 
 ZONES = ("failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone")

@@ -25,8 +25,6 @@ Read in this order:
 ['default', 'kube-node-lease', 'kube-public', 'kube-system']
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

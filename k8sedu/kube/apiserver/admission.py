@@ -12,12 +12,10 @@ staging/src/k8s.io/apiserver/pkg/admission.
 Left out: NodeRestriction, and updates of everything but PersistentVolumeClaims.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager, nullcontext
 from functools import cache
-from typing import Any, NamedTuple, Protocol, TypeVar, cast
+from typing import Any, NamedTuple, Protocol, cast
 
 from k8sedu.kube.api.errors import ForbiddenError, NotFoundError
 from k8sedu.kube.api.objects.cluster import Namespace, PriorityClass
@@ -34,7 +32,6 @@ from k8sedu.kube.apiserver.admission_plugins import storage as admission_storage
 from k8sedu.kube.apiserver.admission_plugins.ingress_class import set_default_ingress_class
 from k8sedu.kube.apiserver.lookup import Lookup
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 Mutates = Callable[[Lookup, Any], Any]
 """Returns the changed object, or raises an error."""
 Validates = Callable[[Lookup, Any], None]
@@ -137,7 +134,7 @@ def adapt_to_subresources(policy: AdmissionPolicy) -> SubresourcePolicy:
     )
 
 
-def check_namespace_active(lookup: Lookup, api_object: ObjectT) -> ObjectT:
+def check_namespace_active[ObjectT: ApiObject](lookup: Lookup, api_object: ObjectT) -> ObjectT:
     """Check that the namespace of an object exists and is not being deleted.
 
     Raises:
@@ -189,7 +186,7 @@ PLUGINS = (
 """All plugins, in the order of the real server."""
 
 
-def run_mutating_plugins(lookup: Lookup, api_object: ObjectT) -> ObjectT:
+def run_mutating_plugins[ObjectT: ApiObject](lookup: Lookup, api_object: ObjectT) -> ObjectT:
     """Run the first phase: return a new object with the changes of all plugins.
 
     Raises:

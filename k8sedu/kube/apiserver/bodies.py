@@ -4,11 +4,9 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/endpoints/handlers (create.
 pkg/registry/rest/update.go.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from k8sedu.kube.api.errors import (
     BadRequestError,
@@ -32,7 +30,6 @@ from k8sedu.kube.api.patches import PATCHES
 WRONG_NAMESPACE = (
     "the namespace of the provided object does not match the namespace sent on the request"
 )
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 
 
 def taken(
@@ -75,7 +72,7 @@ def taken(
         raise BadRequestError("metadata has the wrong type, expected a mapping")
     try:
         api_object = read(cls, document)
-    except (BadRequestError, InvalidError):
+    except BadRequestError, InvalidError:
         if not isinstance(found, ApiObject):
             raise
         # A part may have the right fields in a different class, so try again with plain data.
@@ -117,7 +114,7 @@ def _to_document(api_object: ApiObject, stored: ApiObject | None) -> dict[str, A
     return document
 
 
-def read(cls: type[ObjectT], document: Mapping[str, Any]) -> ObjectT:
+def read[ObjectT: ApiObject](cls: type[ObjectT], document: Mapping[str, Any]) -> ObjectT:
     """Parse a document into an object.
 
     Raises:

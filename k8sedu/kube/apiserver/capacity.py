@@ -12,8 +12,6 @@ Both limits count objects, not seconds or bytes, so a run is the same on every m
 Source: Kubernetes documentation, "Considerations for large clusters".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -11,8 +11,6 @@ validation.go and compilation.go.
 Left out: cost estimates.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress

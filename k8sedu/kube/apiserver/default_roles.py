@@ -14,8 +14,6 @@ Left out: the roles of the control plane's components and of kubelets, which nee
 here.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.validation.role_rules import RBAC

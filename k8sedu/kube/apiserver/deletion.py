@@ -15,10 +15,8 @@ rest/delete.go, pod strategy (CheckGracefulDelete); garbage collection: KEP-0009
 "foregroundDeletion", "orphan".
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.kube.api.errors import ConflictError, ForbiddenError, InvalidError, unsupported
 from k8sedu.kube.api.kinds import group, qualified
@@ -30,8 +28,7 @@ from k8sedu.kube.apiserver.bodies import check_same_object
 from k8sedu.kube.validation.custom_resources import CLEANUP, DEFINITION
 from k8sedu.kube.validation.validation import SYSTEM_PRIORITIES
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
-Propagation: TypeAlias = Literal["Background", "Foreground", "Orphan"]
+type Propagation = Literal["Background", "Foreground", "Orphan"]
 FOREGROUND = "foregroundDeletion"
 ORPHAN = "orphan"
 GARBAGE_FINALIZERS = frozenset((FOREGROUND, ORPHAN))
@@ -95,7 +92,9 @@ def check_preconditions(found: ApiObject, *, uid: str, resource_version: str) ->
             )
 
 
-def mark_for_deletion(api_object: ObjectT, deletion: Deletion, *, now_ms: int) -> ObjectT | None:
+def mark_for_deletion[ObjectT: ApiObject](
+    api_object: ObjectT, deletion: Deletion, *, now_ms: int
+) -> ObjectT | None:
     """Return the object marked for deletion, or None if it can be removed at once.
 
     Raises:
@@ -223,7 +222,7 @@ def _shortens_grace_period(meta: ObjectMeta, grace_period_s: int) -> bool:
     return not meta.deletion_timestamp or grace_period_s < (meta.deletion_grace_period_seconds or 0)
 
 
-def _set_terminating_phase(api_object: ObjectT) -> ObjectT:
+def _set_terminating_phase[ObjectT: ApiObject](api_object: ObjectT) -> ObjectT:
     if isinstance(api_object, Namespace):
         return api_object.evolve(status=api_object.status.evolve(phase="Terminating"))
     return api_object
@@ -244,7 +243,7 @@ def delete_objects_of(
             server.delete_collection(cls, namespace="", now_ms=now_ms)
 
 
-def add_cleanup_finalizer(server: Any, api_object: ObjectT) -> ObjectT:
+def add_cleanup_finalizer[ObjectT: ApiObject](server: Any, api_object: ObjectT) -> ObjectT:
     """Add a finalizer to a CustomResourceDefinition if some of its objects are terminating."""
     meta = api_object.metadata
     if (

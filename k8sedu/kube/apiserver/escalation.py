@@ -7,8 +7,6 @@ Source: kubernetes documentation, "Privilege escalation prevention and bootstrap
 pkg/registry/rbac/validation/rule.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from itertools import product

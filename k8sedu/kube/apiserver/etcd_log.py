@@ -1,7 +1,5 @@
 """What etcd has done during a cluster's run, in the forms that the pictures of etcd read."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from dataclasses import dataclass, field
 from operator import attrgetter

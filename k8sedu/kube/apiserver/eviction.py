@@ -17,19 +17,17 @@ Left out: dry runs, and retries after a conflict, since no other write can happe
 and the write here.
 """
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.conditions import condition_of, is_true, mark_disrupted, with_condition
 from k8sedu.kube.api.errors import ApiError, ForbiddenError, TooManyRequestsError
-from k8sedu.kube.api.objects.meta import Condition, LabelSelector
+from k8sedu.kube.api.objects.meta import ApiObject, Condition, LabelSelector
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.storage import PodDisruptionBudget, PodDisruptionBudgetStatus
 from k8sedu.kube.api.times import to_text
 from k8sedu.kube.apiserver.bodies import check_same_object
-from k8sedu.kube.apiserver.storage import ObjectT, Storage
+from k8sedu.kube.apiserver.storage import Storage
 
 ALLOWED = "DisruptionAllowed"
 """The type of a budget's condition. Its three possible reasons follow."""
@@ -54,7 +52,7 @@ class EvictionServer(Protocol):
     def get(self, kind: type[Pod], name: str, *, namespace: str) -> Pod:
         """Return a Pod."""
 
-    def update_status(self, found: ObjectT) -> ObjectT:
+    def update_status[ObjectT: ApiObject](self, found: ObjectT) -> ObjectT:
         """Store only the new status of an object."""
 
     def delete(

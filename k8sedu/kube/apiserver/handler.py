@@ -27,8 +27,6 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/endpoints/{filters,handlers
 Left out: priority and fairness, audit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from typing import Any, Protocol

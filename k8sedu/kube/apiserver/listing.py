@@ -10,11 +10,9 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/storage/continue.go, etcd3/
 API concepts, "Resource versions".
 """
 
-from __future__ import annotations
-
 import base64
 import json
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from k8sedu.etcd.errors import CompactedError
 from k8sedu.kube.api.errors import BadRequestError, ExpiredError, ServerTimeoutError
@@ -23,7 +21,6 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.selection import Selection
 from k8sedu.kube.apiserver.storage import Storage
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 TOKEN_VERSION = "meta.k8s.io/v1"
 PAGE = 500
 """Number of keys read at a time while a selector excludes most of them."""
@@ -38,7 +35,7 @@ CONTINUE_EXPIRED = (
 VERSION_EXPIRED = "The resourceVersion for the provided list is too old."
 
 
-class Listing(NamedTuple, Generic[ObjectT]):
+class Listing[ObjectT: ApiObject](NamedTuple):
     """One page of a list."""
 
     items: tuple[ObjectT, ...]
@@ -78,7 +75,7 @@ class Token(NamedTuple):
             document = json.loads(base64.urlsafe_b64decode(text + padding))
             revision = document["rv"]
             start = document["start"]
-        except (ValueError, KeyError, TypeError):
+        except ValueError, KeyError, TypeError:
             raise BadRequestError(
                 "continue key is not valid: this server did not issue it"
             ) from None
@@ -115,7 +112,7 @@ def revision_of(text: str, now: int) -> int:
     return int(text)
 
 
-def list_page(
+def list_page[ObjectT: ApiObject](
     storage: Storage,
     cls: type[ObjectT],
     selection: Selection,
@@ -160,7 +157,7 @@ def list_page(
     )
 
 
-def _collect_page(
+def _collect_page[ObjectT: ApiObject](
     storage: Storage,
     cls: type[ObjectT],
     selection: Selection,

@@ -7,23 +7,21 @@ decision keep them in memory (`Objects`).
 Source: kubernetes, staging/src/k8s.io/client-go/listers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
-from typing import Any, Protocol, TypeVar, cast
+from typing import Any, Protocol, cast
 
 from k8sedu.kube.api.objects.meta import ApiObject
-
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 
 
 class Lookup(Protocol):
     """Gives plugins access to objects."""
 
-    def get(self, cls: type[ObjectT], namespace: str, name: str) -> ObjectT | None:
+    def get[ObjectT: ApiObject](
+        self, cls: type[ObjectT], namespace: str, name: str
+    ) -> ObjectT | None:
         """Return the object with this name, or None."""
 
-    def all(self, cls: type[ObjectT], namespace: str = "") -> Iterable[ObjectT]:
+    def all[ObjectT: ApiObject](self, cls: type[ObjectT], namespace: str = "") -> Iterable[ObjectT]:
         """Return all objects of a kind, sorted by name. If a namespace is given, return only the
         objects in it.
         """
@@ -52,14 +50,18 @@ class Objects:
         """Add an object, or replace its older version."""
         self._objects.setdefault((type(found), _resolve_namespace(found)), {})[found.name] = found
 
-    def get(self, cls: type[ObjectT], namespace: str, name: str) -> ObjectT | None:
+    def get[ObjectT: ApiObject](
+        self, cls: type[ObjectT], namespace: str, name: str
+    ) -> ObjectT | None:
         """Return the object with this name, or None."""
         api_object: Any = self._objects.get((cls, namespace if cls.NAMESPACED else ""), {}).get(
             name
         )
         return cast("ObjectT | None", api_object)
 
-    def all(self, cls: type[ObjectT], namespace: str = "") -> tuple[ObjectT, ...]:
+    def all[ObjectT: ApiObject](
+        self, cls: type[ObjectT], namespace: str = ""
+    ) -> tuple[ObjectT, ...]:
         """Return all objects of a kind, sorted by name. If a namespace is given, return only the
         objects in it.
         """

@@ -16,8 +16,6 @@ merge/update.go.
 Left out: conversion of owned fields between versions.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple

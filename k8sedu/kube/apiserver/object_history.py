@@ -3,8 +3,6 @@
 Users pass such a name to a picture to choose its subject: `only="deployment/web"`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 

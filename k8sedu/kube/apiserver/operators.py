@@ -7,8 +7,6 @@ is known by the `schedulerName` of the Pods that wait for it. Likewise, no admin
 prepared the folder of a new PersistentVolume.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

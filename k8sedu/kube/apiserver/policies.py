@@ -9,8 +9,6 @@ Left out: the authorizer in expressions, MutatingAdmissionPolicies, and audit an
 subresources in `UNCHECKED`; mutating webhooks for status updates and evictions.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping

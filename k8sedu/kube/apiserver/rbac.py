@@ -8,8 +8,6 @@ Source: kubernetes, pkg/registry/rbac/validation/rule.go,
 plugin/pkg/auth/authorizer/rbac/{rbac,bootstrappolicy/policy}.go.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Iterable, Iterator, Mapping

@@ -12,8 +12,6 @@ Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/apis/meta/v1/types.go (A
 concepts, "Resource URIs".
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping

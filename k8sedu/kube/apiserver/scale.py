@@ -3,8 +3,6 @@
 Source: kubernetes, pkg/registry/apps/deployment/storage/storage.go (scaleFromDeployment).
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api import selectors

@@ -8,8 +8,6 @@ depend on these two.
 Source: kubernetes, pkg/apis/core/v1/conversion.go, pkg/registry/*/strategy.go (ToSelectableFields).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import cache
 from typing import Any, NamedTuple

@@ -21,11 +21,9 @@ concepts.
 Left out: authentication, authorization, webhooks, and server-side apply, which `handler` adds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from random import Random
-from typing import Any, Literal, TypeVar, cast, overload
+from typing import Any, Literal, cast, overload
 
 from k8sedu.defaults import ORIGINAL, get_defaults
 from k8sedu.etcd.store.mvcc import Store
@@ -74,7 +72,6 @@ from k8sedu.kube.validation.custom_resources import (
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.validation import problems_of, problems_of_status, problems_of_update
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system")
 CLASSES = {"system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000}
 """The PriorityClasses that exist in every cluster → their values."""
@@ -151,7 +148,7 @@ class ApiServer:
     # -- reading -----------------------------------------------------------------------------------
 
     @overload
-    def get(
+    def get[ObjectT: ApiObject](
         self,
         kind: type[ObjectT],
         name: str,
@@ -180,7 +177,7 @@ class ApiServer:
         return stored
 
     @overload
-    def list(
+    def list[ObjectT: ApiObject](
         self, kind: type[ObjectT], *, namespace: str = "", **options: Any
     ) -> Listing[ObjectT]: ...
     @overload
@@ -295,7 +292,9 @@ class ApiServer:
     # -- writing -----------------------------------------------------------------------------------
 
     @overload
-    def create(self, found: ObjectT, *, namespace: str = "", now_ms: int) -> ObjectT: ...
+    def create[ObjectT: ApiObject](
+        self, found: ObjectT, *, namespace: str = "", now_ms: int
+    ) -> ObjectT: ...
     @overload
     def create(self, found: Mapping[str, Any], *, namespace: str = "", now_ms: int) -> Any: ...
     def create(self, found: Any, *, namespace: str = "", now_ms: int) -> Any:
@@ -347,7 +346,7 @@ class ApiServer:
         if cls.BUILT_IN == DEFINITION:
             self.kinds.define(self.storage.all(cls))
 
-    def _run_mutating_webhooks(
+    def _run_mutating_webhooks[ObjectT: ApiObject](
         self, operation: str, new: ObjectT, old: ApiObject | None, subresource: str = ""
     ) -> ObjectT:
         """Return the new object with the changes that webhooks have made."""
@@ -367,7 +366,7 @@ class ApiServer:
         return name
 
     @overload
-    def update(
+    def update[ObjectT: ApiObject](
         self, found: ObjectT, *, namespace: str = "", subresource: Subresource = ""
     ) -> ObjectT: ...
     @overload
@@ -390,7 +389,7 @@ class ApiServer:
         new = taken(found, namespace, self._find_stored(found), kinds=self.kinds)
         return self._store_change(new, status=False, subresource=subresource)
 
-    def update_status(self, found: ObjectT) -> ObjectT:
+    def update_status[ObjectT: ApiObject](self, found: ObjectT) -> ObjectT:
         """Store only the new status of an object.
 
         Raises:
@@ -551,7 +550,7 @@ class ApiServer:
         else:
             self.storage.replace(old, new)
 
-    def _remove_object(self, old: ObjectT, final_state: ObjectT) -> ObjectT:
+    def _remove_object[ObjectT: ApiObject](self, old: ObjectT, final_state: ObjectT) -> ObjectT:
         revision = self.storage.delete(old)
         if revision is None:
             raise ConflictError.of(type(old), old.name)

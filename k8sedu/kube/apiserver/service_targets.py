@@ -2,8 +2,6 @@
 NetworkPolicies that block its clients. A `Culprit` is a field of a manifest that is to blame.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection
 

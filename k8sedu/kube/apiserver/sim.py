@@ -20,8 +20,6 @@ The objects are ConfigMaps, because they contain only data.
 Left out: time. Steps have an order but no duration.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

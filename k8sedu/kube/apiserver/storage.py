@@ -11,8 +11,6 @@ Left out: the protobuf encoding of values (the real server also stores custom re
 and encryption.
 """
 
-from __future__ import annotations
-
 import json
 from bisect import bisect_left
 from collections import OrderedDict
@@ -21,7 +19,7 @@ from contextlib import contextmanager
 from functools import lru_cache
 from json import encoder
 from json.encoder import encode_basestring
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from k8sedu.defaults import ETCD
 from k8sedu.etcd.api import (
@@ -39,7 +37,6 @@ from k8sedu.kube.api.kinds import registry_key
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.meta import ApiObject
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 MAX_PAST_VERSIONS = 4096
 """Number of older object versions that are cached until all watches have received them; the real
 server has a watch cache for this.
@@ -124,7 +121,9 @@ class Storage:
         """The current revision of the store."""
         return self.store.revision
 
-    def get(self, cls: type[ObjectT], namespace: str, name: str) -> ObjectT | None:
+    def get[ObjectT: ApiObject](
+        self, cls: type[ObjectT], namespace: str, name: str
+    ) -> ObjectT | None:
         """Return the current version of an object, or None."""
         kv = self.store.get(registry_key(cls, namespace, name))
         return self.decode(cls, kv) if kv is not None else None
@@ -145,7 +144,9 @@ class Storage:
         changes = (kv for _, kv in self.hub.changes(first_revision))
         return next((kv.mod_revision for kv in changes if kv.key == key and not kv.version), 0)
 
-    def all(self, cls: type[ObjectT], namespace: str = "") -> tuple[ObjectT, ...]:
+    def all[ObjectT: ApiObject](
+        self, cls: type[ObjectT], namespace: str = ""
+    ) -> tuple[ObjectT, ...]:
         """Return all current objects of a kind, sorted by name. If a namespace is given, return
         only the objects in it.
         """
@@ -179,12 +180,12 @@ class Storage:
             self._lists.pop(folder + b"/", None)
             self._lists.pop(folder.rpartition(b"/")[0] + b"/", None)
 
-    def create(self, found: ObjectT) -> ObjectT | None:
+    def create[ObjectT: ApiObject](self, found: ObjectT) -> ObjectT | None:
         """Store a new object. Return None if the key already exists."""
         key = _build_key(found)
         return self._put_if(found, Compare(key, "VERSION", "EQUAL", version=0), key)
 
-    def replace(self, old: ObjectT, new: ObjectT) -> ObjectT | None:
+    def replace[ObjectT: ApiObject](self, old: ObjectT, new: ObjectT) -> ObjectT | None:
         """Replace the version that was read. Return None if it is no longer the current one."""
         key = _build_key(old)
         return self._put_if(new, _compare_revision(old, key), key)
@@ -204,7 +205,9 @@ class Storage:
         self.tell()
         return response.header.revision
 
-    def _put_if(self, api_object: ObjectT, compare: Compare, key: bytes) -> ObjectT | None:
+    def _put_if[ObjectT: ApiObject](
+        self, api_object: ObjectT, compare: Compare, key: bytes
+    ) -> ObjectT | None:
         if self._is_trial:
             return api_object
         response = self.store.txn(
@@ -262,7 +265,7 @@ class Storage:
         offset = bisect_left(keys, (prefix + start).encode())
         return kvs[offset : offset + limit], len(kvs) - offset
 
-    def decode(self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:
+    def decode[ObjectT: ApiObject](self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:
         """Return the object that is stored under a key."""
         cached_revision, cached_object = self._decoded.get(kv.key, (-1, None))
         if cached_revision == kv.mod_revision:
@@ -279,7 +282,7 @@ class Storage:
         """Return the value that is stored for an object."""
         return encode(found)
 
-    def read(self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:
+    def read[ObjectT: ApiObject](self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:
         """Parse a stored value."""
         document: dict[str, Any] = json.loads(kv.value)
         return set_resource_version(
@@ -345,7 +348,7 @@ def _index_snapshot(kvs: tuple[KeyValue, ...]) -> tuple[list[bytes], tuple[KeyVa
     return [kv.key for kv in kvs], kvs
 
 
-def set_resource_version(api_object: ObjectT, revision: int) -> ObjectT:
+def set_resource_version[ObjectT: ApiObject](api_object: ObjectT, revision: int) -> ObjectT:
     """Return the object with a revision as its version."""
     return api_object.replace(
         "metadata", api_object.metadata.replace("resource_version", str(revision))

@@ -11,13 +11,11 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/registry/rest/create.go, up
 pkg/registry/*/strategy.go.
 """
 
-from __future__ import annotations
-
 from random import Random
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from k8sedu.kube.api.errors import ConflictError
-from k8sedu.kube.api.fields import ValueT, has_same_document, shallow
+from k8sedu.kube.api.fields import Value, has_same_document, shallow
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.meta import ApiObject, Condition, LabelSelector, ObjectMeta
 from k8sedu.kube.api.objects.pod import Pod, PodSpec, PodStatus
@@ -29,7 +27,6 @@ from k8sedu.kube.validation.defaults import FIRST_STATUS, with_defaults
 from k8sedu.kube.validation.job_rules import generated_labels
 
 Document = dict[str, Any]
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 
 
 BORN_WITH_STATUS = {"Node"}
@@ -62,7 +59,7 @@ def new_uid(rng: Random) -> str:
     return "-".join(groups)
 
 
-def prepare_for_create(new: ObjectT, *, rng: Random, now_ms: int) -> ObjectT:
+def prepare_for_create[ObjectT: ApiObject](new: ObjectT, *, rng: Random, now_ms: int) -> ObjectT:
     """Return a new object with its identity and its initial status."""
     identity: dict[str, Any] = {"uid": new_uid(rng), "creation_timestamp": to_text(now_ms)}
     if new.HAS_GENERATION:
@@ -108,7 +105,7 @@ def _generate_job_selector(job: Job) -> Job:
     return job.evolve(metadata=meta, spec=job.spec.evolve(template=template, selector=selector))
 
 
-def _update_template_generation(new: ObjectT, old: ApiObject | None) -> ObjectT:
+def _update_template_generation[ObjectT: ApiObject](new: ObjectT, old: ApiObject | None) -> ObjectT:
     """Return a DaemonSet with the annotation that counts the versions of its template; return any
     other object unchanged.
     """
@@ -123,7 +120,7 @@ def _update_template_generation(new: ObjectT, old: ApiObject | None) -> ObjectT:
     return new.evolve(metadata=new.metadata.evolve(annotations=annotations))
 
 
-def set_initial_status(api_object: ObjectT) -> ObjectT:
+def set_initial_status[ObjectT: ApiObject](api_object: ObjectT) -> ObjectT:
     """Return a Pod with the initial status that follows from its spec: its phase and its QoS
     class.
     """
@@ -172,7 +169,7 @@ def mark_scheduled(status: PodStatus, *, now_ms: int) -> PodStatus:
 # -- updates ---------------------------------------------------------------------------------------
 
 
-def prepare_for_status_update(new: ObjectT, old: ObjectT) -> ObjectT:
+def prepare_for_status_update[ObjectT: ApiObject](new: ObjectT, old: ObjectT) -> ObjectT:
     """Return the old object with the new status. A Deployment also gets the new annotations,
     because its controller writes the revision together with the status. A custom resource also gets
     the new list of field managers.
@@ -187,7 +184,7 @@ def prepare_for_status_update(new: ObjectT, old: ObjectT) -> ObjectT:
     return updated.evolve(metadata=_copy_fields(old.metadata, new.metadata, *metadata_fields))
 
 
-def prepare_for_update(new: ObjectT, old: ObjectT) -> ObjectT:
+def prepare_for_update[ObjectT: ApiObject](new: ObjectT, old: ObjectT) -> ObjectT:
     """Return the new object with the old status and the old values of the fields that only the
     server sets. Increase `generation` if the desired state has changed.
     """
@@ -220,7 +217,7 @@ def _restore_admitted_fields(new: PodSpec, old: PodSpec) -> PodSpec:
     return new.evolve(**restored, tolerations=add_default_tolerations(new.tolerations))
 
 
-def _copy_fields(target: ValueT, source: ValueT, *names: str) -> ValueT:
+def _copy_fields[ValueT: Value](target: ValueT, source: ValueT, *names: str) -> ValueT:
     """Return a copy of `target` in which these fields are the same as in `source`: with the same
     value, or missing.
     """

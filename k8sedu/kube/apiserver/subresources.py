@@ -8,16 +8,14 @@ Source: kubernetes 1.35, pkg/registry/core/pod/strategy.go (podResizeStrategy,
 podEphemeralContainersStrategy).
 """
 
-from __future__ import annotations
-
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.kube.api.errors import InvalidError, NotFoundError, Problem
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod, PodSpec
 from k8sedu.kube.api.pod_resources import qos_class
 
-Subresource: TypeAlias = Literal[
+type Subresource = Literal[
     "", "status", "resize", "ephemeralcontainers", "scale", "approval", "finalize"
 ]
 QOS = "Pod QOS Class may not change as a result of resizing"

@@ -7,8 +7,6 @@ arrow shows the client, its request and the response.
 Left out: the internals of etcd; see the lessons on etcd.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

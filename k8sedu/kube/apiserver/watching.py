@@ -16,8 +16,6 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/storage/etcd3/watcher.go an
 (convertToWatchEvent).
 """
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Any, Literal, NamedTuple
 

@@ -15,8 +15,6 @@ pkg/apis/admissionregistration/validation/validation.go.
 Left out: reinvocation, and audit annotations.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Iterator, Mapping

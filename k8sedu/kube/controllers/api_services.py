@@ -8,8 +8,6 @@ controller is part of the API server.
 Left out: the discovery request with which the controller tests an endpoint.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

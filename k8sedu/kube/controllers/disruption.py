@@ -20,8 +20,6 @@ select. When such a pod changes, the real controller updates only one of those b
 updates all.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 

@@ -16,8 +16,6 @@ processDeletingDependentsItem, attemptToOrphanWorker), graph_builder.go.
 Left out: kinds that are added while the collector runs; a served cluster restarts it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 

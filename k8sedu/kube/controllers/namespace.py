@@ -10,8 +10,6 @@ Source: kubernetes 1.35, pkg/controller/namespace/namespace_controller.go,
 deletion/namespaced_resources_deleter.go (deleteAllContent).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from k8sedu.kube.api.errors import ApiError, NotFoundError

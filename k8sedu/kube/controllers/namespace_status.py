@@ -8,8 +8,6 @@ Source: kubernetes 1.35, pkg/controller/namespace/deletion/status_condition_util
 namespaced_resources_deleter.go.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 

@@ -16,8 +16,6 @@ as finished.
 Source: kubernetes 1.35, pkg/controller/podgc/gc_controller.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from k8sedu.kube.api.conditions import TARGET, condition_of, is_true, mark_disrupted

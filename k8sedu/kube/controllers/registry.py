@@ -9,8 +9,6 @@ app/controller_descriptor.go. In a real cluster, `external-attacher` and `extern
 separate programs that are installed with a storage driver.
 """
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Callable
 from inspect import signature

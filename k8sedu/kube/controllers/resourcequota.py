@@ -9,8 +9,6 @@ Left out: in a simulated run, a recount when objects other than Pods, Persistent
 Services are deleted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 

@@ -7,8 +7,6 @@ with a label such as `rbac.authorization.k8s.io/aggregate-to-view`.
 Source: kubernetes 1.35, pkg/controller/clusterroleaggregation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -11,8 +11,6 @@ pkg/controller/certificates/rootcacertpublisher.
 Left out: the token Secret that releases before 1.24 created for each account.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

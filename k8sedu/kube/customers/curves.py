@@ -7,8 +7,6 @@
 Rates are integers, in thousandths of a request per second.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 from typing import NamedTuple

@@ -7,8 +7,6 @@ Source: P. Lewis and G. Shedler, "Simulation of nonhomogeneous Poisson processes
 Left out: a pause between retries, and customers who come back less often after a bad visit.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The control and the menu for the rate of customers, in a Service's or a cluster's lab."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from math import isfinite

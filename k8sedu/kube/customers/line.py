@@ -1,7 +1,5 @@
 """The line `customers to`, which a Service and a cluster both have."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from operator import attrgetter

@@ -3,8 +3,6 @@
 A customer counts for a period if they have both arrived and left within it.
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Sequence

@@ -5,18 +5,16 @@ one, so a customer costs no frame, and a checkpoint does not copy finished rows.
 a last report for each Service, which includes the customers who are still waiting.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import starmap
 from operator import itemgetter
-from typing import Final, Literal, NamedTuple, TypeAlias
+from typing import Final, Literal, NamedTuple
 
 from k8sedu.trace import Frozen, Step, Trace
 
 REPORT: Final = "customer_report"
 """The kind of the steps."""
-CustomerOutcome: TypeAlias = Literal["answered", "timed out", "refused", "reset", "waiting"]
+type CustomerOutcome = Literal["answered", "timed out", "refused", "reset", "waiting"]
 ANSWERED: Final = "answered"
 TIMED_OUT: Final = "timed out"
 REFUSED: Final = "refused"
@@ -34,7 +32,7 @@ ENTRY_LOST: Final = "entry node lost"
 """The cause of an attempt that entered at a node that was, or then went, down or out of reach."""
 NO_SERVICE: Final = "no service"
 """The cause of an attempt at a Service that does not exist, or has no cluster IP."""
-ChoiceRule: TypeAlias = Literal[
+type ChoiceRule = Literal[
     "", "affinity", "internalTrafficPolicy", "externalTrafficPolicy", "topology", "balancer"
 ]
 

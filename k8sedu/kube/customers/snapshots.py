@@ -8,10 +8,8 @@ The *floor* is what changes less often: the Pods, the EndpointSlice and the rule
 number of one attempt of one customer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
-from typing import Any, Final, Literal, NamedTuple, TypeAlias
+from typing import Any, Final, Literal, NamedTuple
 
 from k8sedu.kube.customers.records import ChoiceRule
 from k8sedu.limits import RETRIES
@@ -28,7 +26,7 @@ _TICKETS_PER_CUSTOMER = RETRIES.most + 1
 _SAMPLE_RANGE = 2**16
 _GOLDEN_STEP = 40_503
 
-PodState: TypeAlias = Literal["ready", "not ready", "starting", "terminating", "dead"]
+type PodState = Literal["ready", "not ready", "starting", "terminating", "dead"]
 
 
 class PodShot(NamedTuple):

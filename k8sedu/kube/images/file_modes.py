@@ -13,8 +13,6 @@ Source: Kubernetes documentation, "Configure a Security Context for a Pod or Con
 Left out: permissions outside of served clusters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

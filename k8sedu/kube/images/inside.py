@@ -13,8 +13,6 @@ The folder `shell` has the commands, and executes whole scripts.
 Source: Kubernetes documentation, "Share Process Namespace between Containers in a Pod".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from posixpath import normpath

@@ -11,8 +11,6 @@ Source: `busybox --list` (1.35 in Debian 12).
 Left out: programs that a script installs, such as `apk add curl`.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Container
 from k8sedu.kube.images.known_images.failed_starts import lacks_memory
 from k8sedu.kube.images.known_images.systems import system_of

@@ -6,8 +6,6 @@ Pod or Container".
 Left out: all other files in `/proc`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

@@ -11,12 +11,9 @@ Source: Kubernetes documentation, "Define a Command and Arguments for a Containe
 Resources to Containers and Pods", "Configure Liveness, Readiness and Startup Probes"; stress(1).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from itertools import count, pairwise
-from typing import TypeAlias
 
 from k8sedu.kube.api.objects.pod import Container
 from k8sedu.kube.api.quantity import Quantity, QuantityError
@@ -26,7 +23,7 @@ from k8sedu.kube.images.known_images.entrypoints import DEFAULT_SHELLS, command_
 from k8sedu.kube.kubelet.behavior import Answer, Behavior, Run
 from k8sedu.kube.kubelet.registry import knows_image, short_name
 
-Words: TypeAlias = tuple[str, ...]
+type Words = tuple[str, ...]
 INTERPRETERS = {"node", "perl", "php", "python", "python3", "ruby"}
 """The simulation does not execute programs in these languages, and adds a remark about this."""
 OWN_PROGRAM = {"agnhost"}
@@ -170,7 +167,7 @@ def _simulate_stress(argv: Words) -> Behavior | None:
             timeout += "s"
         runs = (Run(duration_ms(timeout)),) if timeout else (Run(),)
         memory = processes * bytes_per_process + _parse_size(options.get("mem-total", "0"))
-    except (ValueError, QuantityError, TimeError):
+    except ValueError, QuantityError, TimeError:
         return None
     # Each process that allocates memory also keeps a CPU busy, unless `--vm-hang` lets it sleep.
     busy_cpus = cpus + (0 if "vm-hang" in options else processes)

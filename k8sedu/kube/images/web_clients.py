@@ -7,8 +7,6 @@ Source: curl(1); BusyBox, networking/wget.c.
 Left out: the progress meter of curl; several URLs in one command; uploads.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from typing import NamedTuple

@@ -10,8 +10,6 @@ pkg/util/apply.go.
 Left out: `--prune`.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Generator, Iterator
 from contextlib import suppress

@@ -6,8 +6,6 @@ another user, and can check what a role allows.
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/auth (cani.go, whoami.go).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

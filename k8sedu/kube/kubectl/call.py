@@ -6,11 +6,9 @@ a `Note` goes to stderr without being a failure; and a `PendingCommand` means th
 not finished.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Collection, Iterator
-from typing import Any, NamedTuple, Protocol, TypeAlias
+from typing import Any, NamedTuple, Protocol
 
 from k8sedu.kube.api.errors import CommandError
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -102,7 +100,7 @@ class Nodes(Protocol):
         ...
 
 
-OutputItem: TypeAlias = str | Note | PendingCommand | KubectlContext | Exception
+type OutputItem = str | Note | PendingCommand | KubectlContext | Exception
 """One piece of a command's output."""
 
 
@@ -152,7 +150,7 @@ class Call(NamedTuple):
         """
         try:
             return self.read(name)
-        except (LookupError, OSError):
+        except LookupError, OSError:
             raise CommandError(missing.format(name)) from None
 
     def files_in(self, folder: str) -> list[str]:
@@ -219,4 +217,4 @@ class Call(NamedTuple):
         return self.server.patch(found, patch, kind, subresource)
 
 
-Command: TypeAlias = Callable[[Call], Iterator[OutputItem]]
+type Command = Callable[[Call], Iterator[OutputItem]]

@@ -7,8 +7,6 @@ each sent back the whole object.
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd (scale, set, label, annotate, patch).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Literal
 

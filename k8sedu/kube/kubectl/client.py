@@ -6,8 +6,6 @@ The real kubectl sends the same requests over HTTP, so the same rules apply to b
 Source: kubernetes, staging/src/k8s.io/cli-runtime/pkg/resource/helper.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from contextlib import nullcontext

@@ -6,8 +6,6 @@ what it is waiting for. The caller controls the simulated time, and continues th
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import NamedTuple
 

@@ -10,8 +10,6 @@ Left out: terminals (`-it` is accepted, but has no effect), `--follow`, times, a
 Pods.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator, Mapping
 from typing import Any
 
@@ -150,7 +148,7 @@ def _find_pods_for_logs(call: Call, word: str) -> list[Pod]:
     """
     try:
         return _find_pods(call, word)
-    except (_NoPodsError, UnknownResourceError):
+    except _NoPodsError, UnknownResourceError:
         raise
     except NotFoundError as error:
         raise CommandError(

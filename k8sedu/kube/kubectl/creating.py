@@ -6,8 +6,6 @@ instead, which is a quick way to start a file of your own.
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/create, cmd/run, cmd/expose, cmd/autoscale.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ Left out: copies of Pods (`--copy-to`), nodes, profiles, and terminals; use `kub
 commands in the new container.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from hashlib import sha256
 from typing import Any

@@ -7,8 +7,6 @@ kubectl waits for all of this, unless you add `--wait=false`.
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/delete/delete.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/diff/diff.go.
 Left out: `--prune`; the exit code is 1 for an error, too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from difflib import unified_diff

@@ -5,8 +5,6 @@ If a kind is missing from the list of `api-resources`, the server does not serve
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/apiresources, cmd/version.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 

@@ -9,8 +9,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/drain (drain.go, filters.go),
 pkg/cmd/drain/drain.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable, Iterator, Sequence
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/events.
 Left out: `--watch`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.api.errors import CommandError

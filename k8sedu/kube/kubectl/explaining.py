@@ -10,8 +10,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/explain/v2/templates/plaintex
 Left out: the text of the real documentation; see `rest.explained`.
 """
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterator, Mapping
 

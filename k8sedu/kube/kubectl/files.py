@@ -9,8 +9,6 @@ Source: kubernetes, staging/src/k8s.io/cli-runtime/pkg/resource/visitor.go; API 
 validation".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple

@@ -11,8 +11,6 @@ Source: github.com/spf13/pflag (flag.go); POSIX, "Shell Command Language", 2.2.
 Left out: variables, pipes and redirections, which belong to a shell.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import lru_cache

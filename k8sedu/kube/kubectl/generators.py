@@ -7,8 +7,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/create (create_deployment
 files), cmd/run/run.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 

@@ -3,8 +3,6 @@
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/create/create_ingress.go.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

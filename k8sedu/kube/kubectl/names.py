@@ -3,8 +3,6 @@
 Source: kubernetes, staging/src/k8s.io/cli-runtime/pkg/printers/name.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

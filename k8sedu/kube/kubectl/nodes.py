@@ -7,8 +7,6 @@ it; running Pods stay.
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/taint, cmd/drain/drain.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

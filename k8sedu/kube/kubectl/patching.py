@@ -3,8 +3,6 @@
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/patch/patch.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any

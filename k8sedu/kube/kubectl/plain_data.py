@@ -5,8 +5,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/create (create_configmap.
 create_secret*.go), pkg/util/hash/hash.go.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Iterator

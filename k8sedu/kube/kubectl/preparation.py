@@ -9,12 +9,10 @@ would apply: `reduce_dump` returns each object unchanged, changed, or as None if
 `lines` of a preparation are those of a scenario, such as `at 0s apply web.yaml`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
@@ -35,7 +33,7 @@ DISK_REQUEST = re.compile(r"ephemeral-storage\W?:")
 """Finds the key `ephemeral-storage` in YAML or JSON."""
 PLAIN_NAME = re.compile(r"\w[\w./-]*", re.ASCII)
 """A name that a line of a scenario can contain."""
-Reduction: TypeAlias = tuple[Found, ApiObject | None]
+type Reduction = tuple[Found, ApiObject | None]
 """An object as the user has written it, and what is applied for it."""
 
 

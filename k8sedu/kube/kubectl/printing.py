@@ -8,8 +8,6 @@ pkg/printers.
 Left out: `-o kyaml`, which is rejected.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -8,8 +8,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go (checkErr
 StandardErrorMessage).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

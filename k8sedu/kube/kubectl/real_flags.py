@@ -6,8 +6,6 @@ become a habit. Such flags are still accepted, because stored scenarios may use 
 Source: `kubectl COMMAND --help` of version 1.35, and the deprecated flags that it hides.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 GLOBAL = (

@@ -8,8 +8,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/create (create_role.go,
 create_clusterrole.go, create_rolebinding.go).
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.errors import CommandError

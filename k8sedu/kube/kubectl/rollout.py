@@ -8,8 +8,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/rollout, pkg/polymorphich
 (rollout_status.go, rollback.go, history.go).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 

@@ -7,8 +7,6 @@ changes their number.
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/set.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from collections.abc import Callable, Iterator, Mapping

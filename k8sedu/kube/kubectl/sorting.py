@@ -6,25 +6,21 @@ compared by value: `5Gi` comes before `10Gi`. Objects without the field come fir
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/get/sorter.go.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from k8sedu.kube.api.errors import CommandError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.quantity import Quantity, QuantityError
 from k8sedu.kube.apiserver.printing.jsonpath import find
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
-
 
 class NoFieldError(CommandError):
     """None of the objects has the field."""
 
 
-def sort_by_field(objects: Sequence[ObjectT], path: str) -> list[ObjectT]:
+def sort_by_field[ObjectT: ApiObject](objects: Sequence[ObjectT], path: str) -> list[ObjectT]:
     """Return the objects sorted by a field; objects with equal values keep their order.
 
     >>> from k8sedu.kube.api.objects import ConfigMap

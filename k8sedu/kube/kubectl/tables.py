@@ -4,8 +4,6 @@ Source: text/tabwriter of Go, which all Kubernetes programs use; kubernetes,
 staging/src/k8s.io/cli-runtime/pkg/printers/tabwriter.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 

@@ -8,12 +8,10 @@ selector or `--all`. A missing object is reported, and the command continues wit
 Source: kubernetes, staging/src/k8s.io/cli-runtime/pkg/resource/builder.go.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from k8sedu.kube.api.errors import (
     ApiError,
@@ -33,7 +31,6 @@ from k8sedu.kube.kubectl.problems import prefix_api_error
 if TYPE_CHECKING:
     from k8sedu.kube.apiserver.resources import Resource
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 EVERYTHING = "pods,replicationcontrollers,services,daemonsets,deployments,replicasets,statefulsets,horizontalpodautoscalers,cronjobs,jobs"
 """The kinds that `all` selects. Many kinds are missing, such as ConfigMaps and Secrets."""
 VERSION = re.compile(r"v\d\w*\.?")
@@ -227,7 +224,9 @@ def get_named_object(call: Call, cls: type[ApiObject], name: str, namespace: str
         raise
 
 
-def list_controlled_objects(call: Call, cls: type[ObjectT], owner: ApiObject) -> list[ObjectT]:
+def list_controlled_objects[ObjectT: ApiObject](
+    call: Call, cls: type[ObjectT], owner: ApiObject
+) -> list[ObjectT]:
     """Return the objects of a kind that another object controls."""
     candidates = call.server.list(cls, namespace=owner.namespace).items
     return [

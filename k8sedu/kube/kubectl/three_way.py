@@ -13,8 +13,6 @@ Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/util/strategicpatch/patc
 Left out: the order of list items, which the real patch also sends (`$setElementOrder`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -7,8 +7,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/top, pkg/metricsutil/metr
 Left out: swap, and `-o wide`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

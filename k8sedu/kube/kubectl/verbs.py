@@ -6,11 +6,9 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/cmd.go.
 Left out: everything that needs a terminal (`port-forward`, `edit`), and kubeconfig files.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.api.errors import CommandError
 from k8sedu.kube.kubectl import (
@@ -41,7 +39,7 @@ from k8sedu.kube.kubectl.generators import GENERATORS
 from k8sedu.kube.kubectl.tables import table
 from k8sedu.text.spelling import nearest
 
-Follow: TypeAlias = Callable[[Call, PendingCommand], Iterator[OutputItem]]
+type Follow = Callable[[Call, PendingCommand], Iterator[OutputItem]]
 
 
 class Verb(NamedTuple):

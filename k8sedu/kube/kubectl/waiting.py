@@ -6,8 +6,6 @@ condition, not for a fixed time.
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/wait.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple

@@ -58,8 +58,6 @@ actions in the first twenty seconds:
 10500 StartContainer app None
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

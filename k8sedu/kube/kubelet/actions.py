@@ -9,10 +9,8 @@ kuberuntime_container.go (computeInitContainerActions).
 Left out: ephemeral containers, resizing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import is_sidecar
@@ -24,7 +22,7 @@ from k8sedu.kube.kubelet.observed import ContainerRecord, Observed
 from k8sedu.kube.kubelet.resizing import RESIZED, needs_restart
 from k8sedu.kube.kubelet.restarts import is_restartable, restarts_after, should_start
 
-Verdict: TypeAlias = Callable[[ProbeKind, str], Answer]
+type Verdict = Callable[[ProbeKind, str], Answer]
 """Returns the result of one kind of probe for a container ID, or None if it is not known yet.
 """
 

@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, pkg/kubelet/active_deadline.go.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
 from k8sedu.kube.api.times import to_ms
 from k8sedu.kube.kubelet.container_status import Failure

@@ -10,8 +10,6 @@ Source: kubernetes 1.35, pkg/kubelet/lifecycle/predicate.go (GeneralPredicates,
 InsufficientResourceError).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ Source: kubernetes, pkg/kubelet/util/queue/work_queue.go and pkg/kubelet/pod_wor
 (completeWork).
 """
 
-from __future__ import annotations
-
 from random import Random
 
 JITTER = 0.5

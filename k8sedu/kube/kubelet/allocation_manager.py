@@ -4,8 +4,6 @@ admitted, and whether a running Pod can be resized.
 Source: kubernetes 1.35, pkg/kubelet/allocation/allocation_manager.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from k8sedu.kube.api.objects.pod import Pod

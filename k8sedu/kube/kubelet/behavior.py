@@ -8,15 +8,13 @@ reads these facts from a line such as `app: serves after 3s, exits 1 at 40s`.
 Left out: the requests that a container sends to others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.kube.api.fields import EMPTY
 
-ProbeKind: TypeAlias = Literal["liveness", "readiness", "startup"]
-Answer: TypeAlias = bool | None
+type ProbeKind = Literal["liveness", "readiness", "startup"]
+type Answer = bool | None
 """The result of a probe: success, failure, or None for a timeout."""
 ANY_PORT = -1
 """Stands for the port of a request that has already been accepted."""

@@ -13,8 +13,6 @@ characters do not matter.
 With `answers 100 requests/s` and `answers in 2s`, probes have to wait; see `request_queues`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple

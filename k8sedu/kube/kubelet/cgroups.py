@@ -14,8 +14,6 @@ gives 2 as the lowest score of a Burstable container, the source code 3.
 Left out: swap, CPU sets, memory.high, bursts beyond the quota.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -12,11 +12,9 @@ Source: Kubernetes documentation, "Define a Command and Arguments for a Containe
 Lifecycle Hooks".
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import is_sidecar
@@ -33,7 +31,7 @@ if TYPE_CHECKING:
     # Most simulated containers run no command, so the shell loads on first use.
     from k8sedu.kube.images.shell.running import Script
 
-ContainerViewFactory: TypeAlias = Callable[[Container, str], Inside]
+type ContainerViewFactory = Callable[[Container, str], Inside]
 """Returns what a command inside a container can see. The arguments are the container and its ID."""
 MESSAGE_FILE = "/dev/termination-log"
 MESSAGE_BYTES = 4096

@@ -7,8 +7,6 @@ the conditions that the Pod lists as readiness gates, which other components set
 Source: kubernetes 1.35, pkg/kubelet/status/generate.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import Any

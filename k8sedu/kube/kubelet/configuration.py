@@ -12,14 +12,12 @@ pkg/volume/{configmap,secret,downwardapi,projected}.
 Left out: file modes, and service account tokens.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64decode
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.errors import Missing
@@ -32,7 +30,7 @@ from k8sedu.kube.kubelet.records import ContainerEvent
 
 REFERENCE = re.compile(r"\$(\$|\(([^)]*)\))")
 """`$$`, which is an escaped dollar sign, or `$(NAME)`, with the name in the second group."""
-ObjectDataLookup: TypeAlias = Callable[[str, str, str], Mapping[str, str] | None]
+type ObjectDataLookup = Callable[[str, str, str], Mapping[str, str] | None]
 """Returns the data of a ConfigMap or Secret, the allocatable resources of a Node, the token of a
 service account, or the `hostPath` behind a claim, or None if the object does not exist. The
 arguments are the object's kind, namespace and name.

@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/kubelet/kubelet_pods.go (convertToAPIContainerStatu
 Left out: resources, users and volume mounts in the status.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 

@@ -10,8 +10,6 @@ helpers.go.
 Left out: logs, inodes, and separate file systems for images.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 

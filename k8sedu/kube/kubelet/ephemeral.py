@@ -10,8 +10,6 @@ cannot be removed: they stay in the Pod's spec after they have terminated.
 Source: Kubernetes documentation, "Ephemeral Containers"; KEP-277. Alpha in 1.16, stable since 1.25.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any
 

@@ -12,8 +12,6 @@ helpers.go (rankMemoryPressure).
 Left out: cgroup notifications, which wake the kubelet earlier.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ determines this.
 Source: kubernetes 1.35, pkg/kubelet/eviction/eviction_manager.go (synchronize).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from k8sedu.kube.api.objects.pod import Pod

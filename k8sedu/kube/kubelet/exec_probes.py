@@ -1,7 +1,5 @@
 """Which commands of probes the simulation runs, and what it assumes about the others."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -16,8 +16,6 @@
 If several Pods have a container with the same name, write `POD/CONTAINER`.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.language import Words

@@ -21,8 +21,6 @@ The topics of a Pod:
     end     evicted, deadline
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Container, ContainerStatus, Pod, PodStatus
 from k8sedu.kube.api.pod_resources import ZERO, is_sidecar
 from k8sedu.kube.kubelet.ephemeral import all_containers

@@ -6,13 +6,9 @@ effect. `kubectl logs` and `attach` repeat the guesses about their container, an
 A small cluster, as in a notebook, reports only the unsupported parts of scripts.
 """
 
-from __future__ import annotations
+from typing import Literal
 
-from typing import Literal, TypeAlias
-
-Topic: TypeAlias = Literal[
-    "image", "manifest", "port", "probe", "program", "command", "file", "result"
-]
+type Topic = Literal["image", "manifest", "port", "probe", "program", "command", "file", "result"]
 MAX_GUESSES_PER_TOPIC = 4
 """The maximum number of guesses on one topic that a container reports. A kubelet drops a Pod's
 events after 25 in a row, so more guesses would hide real events.

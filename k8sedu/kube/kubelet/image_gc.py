@@ -11,8 +11,6 @@ Source: kubernetes 1.35, pkg/kubelet/images/image_gc_manager.go.
 Left out: the maximum age of an image, which is off by default.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection as Names
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple, Protocol

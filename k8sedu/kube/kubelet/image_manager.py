@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/kubelet/images/image_manager.go.
 Left out: credentials, and names that refer to more than one image.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.times import duration_text
 from k8sedu.kube.controllers.runtime.backoff import Backoff

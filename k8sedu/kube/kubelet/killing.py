@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/kubelet/kuberuntime/kuberuntime_container.go (killC
 kuberuntime_termination_order.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Literal, NamedTuple

@@ -5,8 +5,6 @@ Between syncs it keeps the back-off of crashed containers and of failed image pu
 Source: kubernetes 1.35, pkg/kubelet/kuberuntime/kuberuntime_manager.go (SyncPod, KillPod).
 """
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.api.objects.pod import Pod

@@ -14,8 +14,6 @@ queue of queueing theory.
 Left out: requests that take longer than others.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 CLIENT_GIVE_UP_MS = 10_000

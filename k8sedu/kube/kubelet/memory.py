@@ -7,8 +7,6 @@ kernel does not wait for the kubelet.
 Source: Linux, mm/oom_kill.c and mm/memcontrol.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ Source: kubernetes 1.35, pkg/kubelet/kuberuntime/kuberuntime_manager.go, pkg/kub
 pkg/kubelet/kubelet_pods.go, pkg/volume/util/operationexecutor.
 """
 
-from __future__ import annotations
-
 from k8sedu.text.templates import values_of
 
 FAILED_PROBE = "failed {probe} probe"

@@ -10,8 +10,6 @@ Source: kubernetes-sigs/metrics-server 0.8, pkg/storage/pod.go, node.go, types.g
 Left out: kubelets that respond too late.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from operator import attrgetter
 from typing import Any, NamedTuple

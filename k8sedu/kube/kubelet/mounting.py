@@ -11,8 +11,6 @@ Source: kubernetes 1.35, pkg/kubelet/volumemanager (WaitForAttachAndMount),
 pkg/util/goroutinemap/exponentialbackoff.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.images.file_modes import may_run
 from k8sedu.kube.images.installed import CREATE, not_found

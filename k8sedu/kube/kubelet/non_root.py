@@ -4,8 +4,6 @@ Source: kubernetes 1.35, pkg/kubelet/kuberuntime/security_context.go (verifyRunA
 Left out: the users of images other than the official ones below, which are assumed to be fine.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.images.known_images.systems import security_of
 from k8sedu.kube.kubelet.registry import LANGUAGES, SYSTEMS, short_name

@@ -10,13 +10,11 @@ pkg/kubelet/kuberuntime/util/util.go (PodSandboxChanged).
 Left out: image digests, users, mounts; containers in the state "unknown".
 """
 
-from __future__ import annotations
-
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.kube.api.objects.pod import ResourceRequirements
 
-ExitCause: TypeAlias = Literal["", "sigkill", "killed", "limit", "pod_limit", "node_memory"]
+type ExitCause = Literal["", "sigkill", "killed", "limit", "pod_limit", "node_memory"]
 """What has ended a process that did not exit by itself: the end of its grace period, a user, or the
 kernel, because the container, its Pod or the node had no memory left.
 """

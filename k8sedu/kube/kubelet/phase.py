@@ -8,17 +8,15 @@ Source: kubernetes 1.35, pkg/kubelet/kubelet_pods.go (getPhase).
 Left out: static pods, which stay Running when they are stopped.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.kube.api.objects.pod import Container, ContainerStatus, Pod, StateTerminated
 from k8sedu.kube.api.pod_resources import is_sidecar
 from k8sedu.kube.kubelet.restarts import restarts_after
 
-Phase: TypeAlias = Literal["Pending", "Running", "Succeeded", "Failed"]
+type Phase = Literal["Pending", "Running", "Succeeded", "Failed"]
 FINISHED = ("Succeeded", "Failed")
 
 

@@ -1,7 +1,5 @@
 """How and when the processes of a Pod will end, as far as that is known."""
 
-from __future__ import annotations
-
 from bisect import insort
 from operator import attrgetter
 from typing import NamedTuple

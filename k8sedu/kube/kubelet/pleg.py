@@ -10,8 +10,6 @@ pkg/kubelet/pod_container_deletor.go.
 Left out: lists at times when nothing can have changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

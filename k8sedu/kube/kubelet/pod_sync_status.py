@@ -3,13 +3,11 @@
 Source: kubernetes 1.35, pkg/kubelet/pod_workers.go (podSyncStatus, calculateEffectiveGracePeriod).
 """
 
-from __future__ import annotations
-
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.kube.api.objects.pod import Pod
 
-Stage: TypeAlias = Literal["syncing", "terminating", "terminated", "finished"]
+type Stage = Literal["syncing", "terminating", "terminated", "finished"]
 
 
 class PodSyncStatus:

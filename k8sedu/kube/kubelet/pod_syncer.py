@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, pkg/kubelet/kubelet.go (SyncPod, SyncTerminatingPod, SyncTerminatedPod).
 """
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.api.objects.pod import Pod, PodStatus

@@ -4,8 +4,6 @@ starts if nothing happens.
 Source: kubernetes 1.35, pkg/kubelet/pod_workers.go (startPodSync, completeWork).
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 

@@ -11,8 +11,6 @@ HandlePodUpdates).
 Left out: the resources that the system itself uses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from random import Random

@@ -7,8 +7,6 @@ settings suggest (`program_settings`), or on every port if it declares none. It 
 name of its Pod. These are guesses, so an event reports them.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, NamedTuple
 
 from k8sedu.kube.api.objects.pod import HttpGet

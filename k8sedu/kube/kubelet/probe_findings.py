@@ -20,10 +20,8 @@ Each finding also has the container's image and the probe's settings. A
 throttled server adds its `cpu`, and the failure for which a container is killed `is_fatal`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.kubelet.behavior import Answer
@@ -35,7 +33,7 @@ from k8sedu.kube.kubelet.request_queues import FOREVER_MS
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.trace import Frozen
 
-Cause: TypeAlias = tuple[str, Frozen]
+type Cause = tuple[str, Frozen]
 """A reason with its facts."""
 
 
@@ -48,7 +46,7 @@ class OpenPort(NamedTuple):
     """Whether it listens only on a loopback address."""
 
 
-PortLister: TypeAlias = Callable[[], list[OpenPort]]
+type PortLister = Callable[[], list[OpenPort]]
 
 
 def diagnose_probe(

@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, pkg/kubelet/prober/prober_manager.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from random import Random
 

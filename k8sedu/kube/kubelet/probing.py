@@ -19,8 +19,6 @@ Left out: the random delay after a kubelet's start; what HTTP, TCP and gRPC prob
 success and failure.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 

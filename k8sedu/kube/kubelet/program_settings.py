@@ -4,8 +4,6 @@ A program with `--health-port=8081` probably listens on that port, even if the m
 declare it. A probe or a Service with a wrong port has no such evidence.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

@@ -1,16 +1,14 @@
 """The actions of a kubelet as values: calls to the runtime, events and status reports."""
 
-from __future__ import annotations
-
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.kube.api.errors import Culprit, Missing
 from k8sedu.kube.api.objects.pod import PodStatus
 from k8sedu.trace import Frozen
 
-Basis: TypeAlias = Literal["manifest", "imitation", "guess"]
+type Basis = Literal["manifest", "imitation", "guess"]
 """What a failure follows from: the manifest alone, a known image, or a guess about an image."""
-StopCause: TypeAlias = Literal[
+type StopCause = Literal[
     "",
     "liveness",
     "startup",

@@ -2,8 +2,6 @@
 module also describes well-known images, such as their size and the first lines of their log.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import lru_cache

@@ -5,8 +5,6 @@ them. A single node computes this wait from a flow (`kubelet.sim.requests`), and
 real queue (`kube.sim.pod_queues`).
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.kubelet.observed import ContainerRecord
 
 FOREVER_MS = 10**12

@@ -13,8 +13,6 @@ Source: KEP-1287; kubernetes 1.35, pkg/kubelet/allocation, pkg/kubelet/events/po
 Left out: lowering a memory limit below what a container already uses.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Literal, NamedTuple

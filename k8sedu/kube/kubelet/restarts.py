@@ -9,8 +9,6 @@ pkg/kubelet/container/helpers.go (ShouldContainerBeRestarted).
 Left out: the action RestartAllContainers, which is disabled by default in 1.35.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

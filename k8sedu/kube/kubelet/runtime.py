@@ -11,11 +11,9 @@ Source: k8s.io/cri-api, RuntimeService; the behavior of containerd.
 Left out: the parts of a call that are not needed here (mounts, devices, users, logs).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from hashlib import sha256
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.kube.api.objects.pod import Container, HttpGet
 from k8sedu.kube.api.times import as_date_form, to_text
@@ -31,7 +29,7 @@ from k8sedu.kube.kubelet.registry import ImageSource, digest_of
 from k8sedu.kube.kubelet.request_queues import RequestQueues
 from k8sedu.kube.kubelet.volumes import Files
 
-HookKind: TypeAlias = Literal["postStart", "preStop"]
+type HookKind = Literal["postStart", "preStop"]
 START_ERROR = 128
 KILLED = 137
 UNKNOWN_EXIT_CODE = 255

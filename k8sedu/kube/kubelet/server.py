@@ -10,11 +10,8 @@ pkg/kubelet/kuberuntime/kuberuntime_container.go (RunInContainer).
 Left out: terminals, `attach` and `port-forward`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
-from typing import TypeAlias
 
 from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.api.objects.pod import Container, Pod
@@ -34,7 +31,7 @@ UNKNOWN = 'this simulation does not know the programs, files and users of the im
 MAX_EXEC_NOTICES = 6
 OWN_EXIT = ("exec", "exit")
 """The words before the exit code with which an attached client leaves the container's shell."""
-Fetch: TypeAlias = Callable[[Pod, list[str], str], Output]
+type Fetch = Callable[[Pod, list[str], str], Output]
 """Sends the request of a command such as `curl` and returns its output. The arguments are the Pod,
 the words of the command, and its input.
 """

@@ -4,8 +4,6 @@ A cluster's clients send thousands of requests, and the result rarely changes be
 So the last result is kept as long as only a change of the containers can change it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ container whose process cannot start ends with `StartError` and has an empty log
 Source: sessions with containerd 1.7 and runc 1.1, in tests/conformance/k8s/node.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.culprits import blame_largest
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import pod_limits

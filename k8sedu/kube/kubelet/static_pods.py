@@ -13,8 +13,6 @@ Source: kubernetes 1.35, pkg/kubelet/config/{file,common}.go, pkg/kubelet/pod/mi
 Kubernetes documentation, "Static Pods".
 """
 
-from __future__ import annotations
-
 import re
 from hashlib import md5
 from typing import NamedTuple

@@ -9,10 +9,8 @@ Source: kubernetes 1.35, pkg/kubelet/kubelet_pods.go (generateAPIPodStatus) and
 pkg/kubelet/status/status_manager.go (mergePodStatus, TerminatePod).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.api.objects.meta import Condition
 from k8sedu.kube.api.objects.pod import (
@@ -47,7 +45,7 @@ from k8sedu.kube.kubelet.resizing import TYPES
 DISRUPTED = "DisruptionTarget"
 """The condition of a Pod that was stopped by a disruption, such as an eviction."""
 
-ContainerHealthLookup: TypeAlias = Callable[[ContainerStatus], tuple[bool, bool]]
+type ContainerHealthLookup = Callable[[ContainerStatus], tuple[bool, bool]]
 """Returns the results of a container's probes: whether it has started, and whether it is ready."""
 
 

@@ -4,8 +4,6 @@ and the decisions of the kubelet.
 Source: kubernetes 1.35, pkg/kubelet/kubelet_pods.go (generateAPIPodStatus).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from k8sedu.kube.api.objects.meta import Condition

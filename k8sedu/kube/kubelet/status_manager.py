@@ -6,8 +6,6 @@ server's copy every ten seconds.
 Source: kubernetes 1.35, pkg/kubelet/status/status_manager.go.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
 from k8sedu.kube.kubelet.phase import FINISHED
 from k8sedu.kube.kubelet.status import merge_pod_status, stamp_status_times

@@ -6,8 +6,6 @@ exceeds its memory limit. `batch` has no limit, so the node runs short of memory
 Pod, which has three kinds of volumes.
 """
 
-from __future__ import annotations
-
 WEB = """\
 apiVersion: v1
 kind: Pod

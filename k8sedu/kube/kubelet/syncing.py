@@ -10,8 +10,6 @@ Source: kubernetes 1.35, pkg/kubelet/kuberuntime/kuberuntime_manager.go (SyncPod
 kuberuntime_container.go (startContainer).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from random import Random

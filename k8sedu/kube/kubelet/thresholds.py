@@ -10,8 +10,6 @@ Source: kubernetes 1.35, pkg/kubelet/eviction/api/types.go, defaults_linux.go an
 (ParseThresholdConfig).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

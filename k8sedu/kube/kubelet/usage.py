@@ -10,10 +10,8 @@ Source: kubernetes 1.35, pkg/kubelet/server/stats; google/cadvisor, metrics/prom
 Left out: files, network, and the usage of the pause container.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.pod_resources import ZERO, total
@@ -29,7 +27,7 @@ PAGE = 4096
 MILLI = NANO // 1000
 
 
-ExtraUse: TypeAlias = Callable[[str, ContainerRecord], int]
+type ExtraUse = Callable[[str, ContainerRecord], int]
 """Returns the CPU time in microseconds that outside requests have used in a container. The
 arguments are the UID of a Pod and the record of the container.
 """

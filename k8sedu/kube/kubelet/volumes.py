@@ -20,12 +20,10 @@ Left out: mount propagation, access modes of claims, and the delay of up to a mi
 changed ConfigMap appears.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.fields import EMPTY
@@ -47,7 +45,7 @@ FROM_KUBELET = ("/etc/hostname", "/etc/hosts", "/etc/resolv.conf")
 """The files that are mounted into every container."""
 VERSION = re.compile(r"/\.\.(data|\d{4}_[\d_.]+)(?=/|$)")
 """The hidden folder with the real files of a volume from API objects, or the link to it."""
-Scope: TypeAlias = Literal["container", "pod", "node", "claim", "object"]
+type Scope = Literal["container", "pod", "node", "claim", "object"]
 
 
 class ReadOnlyError(K8sEduError, OSError):

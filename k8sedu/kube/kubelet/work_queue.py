@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, pkg/kubelet/util/queue/work_queue.go.
 """
 
-from __future__ import annotations
-
 from heapq import heappop, heappush
 
 

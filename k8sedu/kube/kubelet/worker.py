@@ -19,10 +19,7 @@ SyncTerminatedPod) and pleg/generic.go.
 Left out: static pods, admission, cgroups.
 """
 
-from __future__ import annotations
-
 from random import Random
-from typing import TypeAlias
 
 from k8sedu.kube.api.objects.meta import Condition
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
@@ -48,7 +45,7 @@ from k8sedu.kube.kubelet.status_manager import StatusManager
 from k8sedu.kube.kubelet.syncing import Sync, kill_pod
 from k8sedu.trace import Frozen
 
-KubeletAction: TypeAlias = Call | ContainerEvent | Asked | Reported | Released
+type KubeletAction = Call | ContainerEvent | Asked | Reported | Released
 
 RESYNC_MS = 60_000
 """The time until the next sync if nothing changes."""

@@ -15,8 +15,6 @@
 - `served`: a cluster for the real kubectl, and its live film; `serve` and `follow`
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -1,7 +1,5 @@
 """The pictures that a lab can show instead of the whole cluster. This module loads on first use."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What a cluster's lab shows beside its picture: the prompt, the controls and the script."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.api.examples import WEB

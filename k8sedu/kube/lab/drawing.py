@@ -1,7 +1,5 @@
 """Draws the picture that a cluster's lab shows, and keeps what the next film can reuse."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

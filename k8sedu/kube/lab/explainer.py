@@ -4,8 +4,6 @@ A run does not record labels, ports, exit codes or finalizers. If nothing that i
 explains a failure, the run is repeated up to the moment of the question.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cached_property
 

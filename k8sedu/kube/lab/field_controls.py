@@ -1,14 +1,12 @@
 """Controls for the fields of objects. Each shows a field's value, and stands for a kubectl line."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass
 from functools import lru_cache
 from shlex import quote
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.kube.api.kinds import KINDS_BY_ALIAS
 from k8sedu.kube.api.objects import ApiObject
@@ -20,7 +18,7 @@ from k8sedu.kube.customers.lab import ControlError, check_range, read_position
 from k8sedu.language import Words, as_bilingual, say
 from k8sedu.stage.animation.document import Choice, Slider
 
-Path: TypeAlias = tuple[str | int, ...]
+type Path = tuple[str | int, ...]
 """The keys and list positions that lead to a field."""
 POD_SPEC: Path = ("spec", "template", "spec")
 HOMES: tuple[Path, ...] = (
@@ -216,7 +214,7 @@ def read_field(document: Any, path: Path) -> Any:
     for key in path:
         try:
             document = document[key]
-        except (KeyError, IndexError, TypeError):
+        except KeyError, IndexError, TypeError:
             return None
     return document
 

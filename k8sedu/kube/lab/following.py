@@ -1,7 +1,5 @@
 """The pictures of one Pod: each joins an observer of the cluster to a view."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import replace

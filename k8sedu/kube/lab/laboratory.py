@@ -8,8 +8,6 @@ everything that came later is replaced, with a notice. Commands that only read, 
 Left out: several users at once. `kube.apiserver.tell` shows how their writes conflict.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -4,13 +4,11 @@ The text leaves out the defaults that the API server has filled in, unless the u
 them. So it stays as short as the user's own manifest, and still has what a control has changed.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import lru_cache
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api import manifest
@@ -25,7 +23,7 @@ from k8sedu.kube.sim.kubectl_user import NAME
 from k8sedu.kube.sim.observer import Observer
 from k8sedu.kube.validation.defaults import with_defaults
 
-Key: TypeAlias = tuple[str, str, str]
+type Key = tuple[str, str, str]
 """The kind, the namespace and the name of an object."""
 FIRST_KEYS = ("apiVersion", "kind", "metadata", "name")
 

@@ -5,12 +5,10 @@ A shape's ID says what it shows: "pod/default/web-1", "node/node-1", "owner/Depl
 (a workload), "scaler/…" (an autoscaler), or "part/scheduler" (a component).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from itertools import compress, product
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.sim import ClusterError
 from k8sedu.kube.sim.faults import FAULTS
@@ -144,7 +142,7 @@ PARTS = {
     "node/": "",
 }
 """Prefix of a shape's ID → prefix of the component's real name."""
-Menu: TypeAlias = tuple[str, str | Words | None]
+type Menu = tuple[str, str | Words | None]
 """The name of a menu, and the label of its shape."""
 
 

@@ -1,7 +1,5 @@
 """Opens the lab of a cluster: on a manifest, or at the end of a run."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What a cluster's lab opens with and suggests: its manifest, and commands that suit it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from k8sedu.host.files import read_text

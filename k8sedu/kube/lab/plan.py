@@ -7,8 +7,6 @@ The same plan always gives the same run. If possible, an existing cluster contin
 state. Otherwise it returns to a checkpoint, or a new cluster starts from the beginning.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The menus of the Pod lab, and the script line for each click."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 from itertools import combinations

@@ -4,8 +4,6 @@ The settings belong to the first container that has a probe, or else to the firs
 apply to its namesakes in all Pods, as if the Pods came from one template.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ the whole cluster reads them.
 Left out: commands that change something, because the laboratory has its own commands for this.
 """
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -9,8 +9,6 @@ starts a new run.
 Left out: everything beyond one node. `kube.lab` opens a whole cluster.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """What the cluster's prompt says to a wrong line. An error of kubectl keeps its real words."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pkgutil import resolve_name
 

@@ -7,8 +7,6 @@ step back first, your action replaces everything after that step.
 Left out: more than one ReplicaSet. A single loop is enough to show how all controllers work.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.kube.sim.reconciliation import MAX_REPLICAS, Moment, tell

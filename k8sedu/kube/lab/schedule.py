@@ -1,7 +1,5 @@
 """The tables of a cluster's run, and its nodes at one moment. Each joins an observer to a view."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace

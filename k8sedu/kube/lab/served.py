@@ -8,8 +8,6 @@ While the cluster runs, the film shows only the last 90 simulated seconds. You c
 session afterwards.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import sys

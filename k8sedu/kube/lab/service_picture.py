@@ -1,7 +1,5 @@
 """The picture of a Service, from an observer of a run or from a live cluster."""
 
-from __future__ import annotations
-
 from k8sedu.errors import choices
 from k8sedu.kube.apiserver.object_history import Subject, SubjectError
 from k8sedu.kube.proxy.views.in_cluster.film import service_film, service_still

@@ -1,7 +1,5 @@
 """Convert a laboratory session to a scenario or to a Python program. Both produce the same run."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any
 

@@ -3,8 +3,6 @@
 The shop's shapes are "pod/NAME" without a namespace, "node/NAME", "customers" and "rules".
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import zip_longest
 

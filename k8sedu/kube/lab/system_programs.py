@@ -9,8 +9,6 @@ metrics-server 0.8, components.yaml.
 Left out: the Pods of the control plane, which is outside the nodes, as in a managed cluster.
 """
 
-from __future__ import annotations
-
 import json
 from textwrap import indent
 

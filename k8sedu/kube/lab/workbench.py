@@ -1,11 +1,9 @@
 """The controls with which a reader changes the real objects of a cluster, and their lines."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import count
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.manifest_words import write_in_chinese
@@ -23,7 +21,7 @@ from k8sedu.stage.widgets.explore import Event
 from k8sedu.trace import Trace
 from k8sedu.trace.script import REFUSED
 
-Offer: TypeAlias = FieldControl | RateControl
+type Offer = FieldControl | RateControl
 EDIT = "edit"
 """The id of "Edit the manifest". Its value is the edited text."""
 REPLICAS = FieldControl(Words("replicas", "副本数（replicas）"), "replicas", 0, MAX_SLIDER_PODS)

@@ -5,8 +5,6 @@ The *announced events* are a task's `afterwards`: commands and faults that the j
 the student's solution, once the cluster has settled.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from itertools import pairwise
@@ -60,7 +58,7 @@ class State:
         for part in path:
             try:
                 field = field[part]
-            except (KeyError, IndexError, TypeError):
+            except KeyError, IndexError, TypeError:
                 return default
         return default if field is None else field
 

@@ -1,7 +1,5 @@
 """Find tasks: the built-in ones by name, and a lecturer's own tasks by the path of their file."""
 
-from __future__ import annotations
-
 import difflib
 import importlib
 import pkgutil

@@ -3,8 +3,6 @@
 A click on a Pod in a film shows why it exists.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from html import escape
 

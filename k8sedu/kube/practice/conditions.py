@@ -4,8 +4,6 @@ An attempt has three states of the cluster: `begin`, as the student found it; `e
 student's changes have settled; and `after`, following the events in the task's `afterwards`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal
 

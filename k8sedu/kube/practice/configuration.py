@@ -1,7 +1,5 @@
 """Which objects show a value such as a password, and which value the Pods have received."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode
 from collections.abc import Mapping

@@ -2,8 +2,6 @@
 show only that something works; `isolation` shows that something is blocked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The objects of the Gateway API in practice tasks, and those that a student has written."""
 
-from __future__ import annotations
-
 import json
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -7,15 +7,13 @@ Left out: the other kinds and versions, most limits on lengths, the rules for re
 and for `timeouts`, and the contents of the fields that are marked as unchecked.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.practice.manifests import together
 
-Schema: TypeAlias = dict[str, Any]
+type Schema = dict[str, Any]
 GROUP = "gateway.networking.k8s.io"
 LABEL = "[a-z0-9]([a-z0-9-]*[a-z0-9])?"
 DOMAIN = rf"({LABEL}\.)*{LABEL}"

@@ -2,11 +2,8 @@
 protocol and address, and also after Pods have been replaced.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable
 from itertools import product
-from typing import TypeAlias
 
 from k8sedu.kube.api.matching.network_policy import Direction
 from k8sedu.kube.apiserver.services.resolver import assumed_server
@@ -16,7 +13,7 @@ from k8sedu.kube.practice.traffic import App, Peer, Port, Traffic, order_client_
 from k8sedu.kube.sim.curl import POD_NETWORK
 from k8sedu.language import Words
 
-Peers: TypeAlias = Callable[[Traffic], Iterable[Peer]]
+type Peers = Callable[[Traffic], Iterable[Peer]]
 DNS = (Port(53, "UDP"), Port(53, "TCP"))
 DIRECTIONS: tuple[Direction, ...] = ("Ingress", "Egress")
 

@@ -5,8 +5,6 @@ until the cluster has settled, lets the announced event happen, and then compare
 own cluster does not change, and the event never happens while the student is still thinking.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from random import Random
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Manifests and commands that many tasks need, as a student would write them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from textwrap import dedent, indent

@@ -4,8 +4,6 @@
 *nothing else*.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from itertools import product

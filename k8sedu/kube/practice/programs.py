@@ -3,8 +3,6 @@
 k8sedu does not imitate Helm, Kustomize or etcdctl, because an imitation would teach its own quirks.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

@@ -4,8 +4,6 @@ A model solution therefore takes the same path as a student's session. The clock
 a program runs, so the result does not depend on the speed of the machine.
 """
 
-from __future__ import annotations
-
 import tempfile
 from dataclasses import replace
 from pathlib import Path

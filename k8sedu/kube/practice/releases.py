@@ -5,8 +5,6 @@ compressed with gzip and encoded in base64. The record contains the chart, the v
 supplied, and the rendered manifests.
 """
 
-from __future__ import annotations
-
 import base64
 import gzip
 import json

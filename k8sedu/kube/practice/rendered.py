@@ -1,7 +1,5 @@
 """The manifests that Helm or Kustomize has rendered, and whether the cluster matches them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

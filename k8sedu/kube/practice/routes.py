@@ -9,14 +9,12 @@ Left out: whatever the specifications leave to the controller: annotations, the 
 `ImplementationSpecific`, and regular expressions. A check that meets one fails and says so.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from fractions import Fraction
 from functools import partial
 from itertools import product
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.objects import LabelSelector
@@ -26,9 +24,9 @@ from k8sedu.kube.practice.task import Check
 from k8sedu.kube.practice.traffic import unused_name
 from k8sedu.language import Words
 
-Document: TypeAlias = Mapping[str, Any]
-Pairs: TypeAlias = tuple[tuple[str, str], ...]
-Shares: TypeAlias = Mapping[str, Fraction]
+type Document = Mapping[str, Any]
+type Pairs = tuple[tuple[str, str], ...]
+type Shares = Mapping[str, Fraction]
 """A backend such as "web:80" or "shop/web:80" → its share of the requests."""
 NO_CONTROLLER = Words(
     " (No controller runs here, so you cannot test with curl. The check matches requests against"
@@ -99,7 +97,7 @@ class Requests(NamedTuple):
     includes: Callable[[Request], bool]
 
 
-RouterOf: TypeAlias = Callable[[Attempt], Router]
+type RouterOf = Callable[[Attempt], Router]
 
 
 def goes_to(

@@ -5,8 +5,6 @@ student's changes (`begin`) and after them (`end`), and looks only at what the s
 what the cluster does by itself. Each `_check_` function returns the first violation, or None.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from functools import partial
 from typing import Any

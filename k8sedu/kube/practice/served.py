@@ -1,7 +1,5 @@
 """The cluster of a task for real programs, and the work that was done in it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import ExitStack
 from pathlib import Path

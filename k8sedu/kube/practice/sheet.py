@@ -1,7 +1,5 @@
 """A task's story and solution as text in the chosen language."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 

@@ -4,8 +4,6 @@ Use `passing_shortcuts` to test your own task: each shortcut that it returns poi
 weak check.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import NamedTuple

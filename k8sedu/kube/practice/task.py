@@ -11,22 +11,20 @@ Times in `solution` and in the sessions of `mistakes` count from the moment when
 times in `afterwards` from the moment when the cluster has settled after the last command.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from random import Random
 from types import MappingProxyType
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.practice.attempt import Attempt, State
 from k8sedu.language import Words
 
-Group: TypeAlias = Literal[
+type Group = Literal[
     "workloads", "services", "configuration", "storage", "cluster", "troubleshooting"
 ]
-Level: TypeAlias = Literal["easy", "medium", "hard"]
+type Level = Literal["easy", "medium", "hard"]
 GROUPS: Mapping[Group, Words] = {
     "workloads": Words("Workloads", "工作负载"),
     "services": Words("Services and networking", "服务与网络"),
@@ -78,7 +76,7 @@ class Inspection(NamedTuple):
     files: Mapping[str, str] = MappingProxyType({})
 
 
-Session: TypeAlias = str | Callable[[State], str] | Script
+type Session = str | Callable[[State], str] | Script
 """Commands with their times, one per line. If a command contains a generated name, use a function
 instead: it returns the commands for the cluster as the student finds it. A task with `programs`
 uses scripts.
@@ -192,5 +190,5 @@ class Task:
         return {**self.hidden_files, **self.files}
 
 
-TaskFactory: TypeAlias = Callable[[Random], Task]
+type TaskFactory = Callable[[Random], Task]
 """The function `task` of a task's file."""

@@ -8,12 +8,10 @@ Left out: IPv6, which the cluster does not have, and the traffic between a Pod a
 which no policy can block.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping
 from ipaddress import IPv4Address, IPv4Network, ip_network
 from itertools import product
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.matching.network_policy import (
@@ -30,7 +28,7 @@ from k8sedu.kube.practice.conditions import replicas
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.language import Words
 
-Labels: TypeAlias = Mapping[str, str]
+type Labels = Mapping[str, str]
 PROTOCOLS = ("TCP", "UDP", "SCTP")
 LAST_PORT = 65535
 FIRST_NAMED_PORT = 61000

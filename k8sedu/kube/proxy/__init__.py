@@ -38,8 +38,6 @@ It needs only the standard library, so it also runs in a browser.
 ['10.244.1.2:80', '10.244.1.2:80']
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -7,8 +7,6 @@ sentence.
 Source: kubectl's resource names (`pod/name`); the specification of the cluster's DNS.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from ipaddress import ip_address

@@ -9,12 +9,10 @@ Source: kubernetes 1.30, pkg/proxy/topology.go (CategorizeEndpoints), endpointsl
 endpoint.go; KEP-1669, KEP-2433.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.service import Endpoint, EndpointSlice
@@ -23,7 +21,7 @@ from k8sedu.kube.proxy.settings import ProxySettings, family_of
 
 ZONE = "topology.kubernetes.io/zone"
 SERVICE_NAME = "kubernetes.io/service-name"
-Locality: TypeAlias = Literal["", "node", "zone", "unsupported", "no zone", "no hints", "none near"]
+type Locality = Literal["", "node", "zone", "unsupported", "no zone", "no hints", "none near"]
 """Whether a node follows the hints for itself or for its zone, or else why it follows none. It is
 empty if there is nothing to choose from.
 """

@@ -11,8 +11,6 @@ Source: kubernetes 1.30, pkg/proxy/servicechangetracker.go, endpointschangetrack
 endpointslicecache.go; conntrack/cleanup.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple

@@ -10,12 +10,10 @@ within the cluster) and "Network Policies"; iptables-extensions(8), REJECT (whic
 causes which error).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.corrections import Correction
 from k8sedu.kube.api.matching.network_policy import Decision, NetworkPolicies, Party
@@ -55,7 +53,7 @@ from k8sedu.kube.proxy.packet import Packet, Walk, socket_text
 from k8sedu.kube.proxy.reasons import NoEndpoints
 from k8sedu.language import Words
 
-Sight: TypeAlias = Literal[
+type Sight = Literal[
     "answered", "refused", "timed out", "no route", "no such name", "alias", "not known"
 ]
 SIGHTS: Mapping[Sight, Words] = {

@@ -8,8 +8,6 @@ conditions.
 A result is a `Seen`: what the client sees, what became of the packet, and why.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Hashable, Sequence
 from ipaddress import ip_address, ip_network

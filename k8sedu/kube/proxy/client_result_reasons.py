@@ -2,8 +2,6 @@
 Chinese.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.proxy.iptables.unknown_matches import UnknownCondition
 from k8sedu.kube.proxy.packet import Step, Walk
 from k8sedu.language import Words

@@ -13,8 +13,6 @@ Left out: scheduling. Pods without a node are placed on the nodes in turn. For r
 decisions, run the scheduler first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from ipaddress import IPv4Network, ip_address, ip_network
 from itertools import cycle

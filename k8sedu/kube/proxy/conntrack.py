@@ -12,8 +12,6 @@ Left out: the states of opening and half-closed connections, sequence numbers, a
 table.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from heapq import heappop, heappush
 from typing import NamedTuple

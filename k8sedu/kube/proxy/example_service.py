@@ -3,8 +3,6 @@
 A run does not record what is the same in every run, so its picture reads these values here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 ADDRESS = "10.96.0.7"

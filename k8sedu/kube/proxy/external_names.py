@@ -11,8 +11,6 @@ default Corefile of kubeadm (`forward`); pkg/controlplane/controller/kubernetess
 `kubernetes`, at the first cluster IP).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from ipaddress import ip_address, ip_network
 from typing import NamedTuple

@@ -3,8 +3,6 @@ is declared once, with its syntax, its effect, its label and its place in the la
 captions of the lines about one Pod depend on the frame, and are in `views.runs.captions`.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Protocol
 

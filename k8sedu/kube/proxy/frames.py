@@ -1,7 +1,5 @@
 """The fields in the frames of a Service's runs; `sim.recording` builds these frames."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Annotated, Literal, Protocol, cast
 

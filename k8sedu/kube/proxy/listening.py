@@ -9,8 +9,6 @@ Source: Kubernetes' documentation, "Debug Services" (is the Service defined corr
 ContainerPort.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

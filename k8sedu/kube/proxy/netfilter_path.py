@@ -9,8 +9,6 @@ rewrites the packets of known connections.
 Source: linux, include/uapi/linux/netfilter.h (hooks), net/netfilter/nf_nat_core.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import lru_cache
 from ipaddress import ip_address

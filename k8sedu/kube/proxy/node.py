@@ -7,11 +7,9 @@ Source: kubernetes 1.30, cmd/kube-proxy (one proxier per node; here one per mode
 packet can be compared).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from random import Random
-from typing import Literal, Protocol, TypeAlias
+from typing import Literal, Protocol
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -24,7 +22,7 @@ from k8sedu.kube.proxy.packet import Packet, Walk
 from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.kube.proxy.userspace.proxier import Userspace
 
-ModeName: TypeAlias = Literal["iptables", "ipvs", "nftables", "userspace"]
+type ModeName = Literal["iptables", "ipvs", "nftables", "userspace"]
 
 
 class UnknownModeError(K8sEduError, LookupError):

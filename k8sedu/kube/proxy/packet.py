@@ -8,22 +8,20 @@ Source: the hooks of netfilter (PREROUTING, INPUT, FORWARD, OUTPUT, POSTROUTING)
 linux, include/uapi/linux/netfilter.h.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from ipaddress import ip_address, ip_network
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.loading.settings_classes import documents_fields
 
-Protocol: TypeAlias = Literal["TCP", "UDP", "SCTP"]
-Hook: TypeAlias = Literal["", "PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"]
+type Protocol = Literal["TCP", "UDP", "SCTP"]
+type Hook = Literal["", "PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"]
 """A place in the kernel where rules apply; empty for steps of the kube-proxy process (userspace
 mode).
 """
-Outcome: TypeAlias = Literal["delivered", "rejected", "dropped", "unserved", "refused"]
+type Outcome = Literal["delivered", "rejected", "dropped", "unserved", "refused"]
 """`unserved`: the packet is not for a Service and continues to its destination. `refused`: no
 program listens there.
 """

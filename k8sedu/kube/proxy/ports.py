@@ -8,8 +8,6 @@ Source: kubernetes 1.30, pkg/proxy/serviceport.go (newBaseServiceInfo, UsesClust
 servicechangetracker.go (serviceToServiceMap).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property

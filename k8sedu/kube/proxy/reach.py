@@ -10,8 +10,6 @@ A result is a `Seen`: what the client sees, what became of the packet, and why.
 Source: Kubernetes' documentation, "Service" (publishing Services), "DNS for Services and Pods".
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from ipaddress import ip_address, ip_network
 

@@ -5,8 +5,6 @@ the code of a sentence and its values, so you can reword a sentence, but must ke
 names of its fields.
 """
 
-from __future__ import annotations
-
 from typing import Self
 
 from k8sedu.kube.proxy.packet import Packet, Step, socket_text

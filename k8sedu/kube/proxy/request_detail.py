@@ -1,7 +1,5 @@
 """The detail of a `request` step, which stores its reason as a code and words it on demand."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

@@ -7,12 +7,10 @@ Source: the rules of `iptables.blocks`, with which the tests compare these route
 Left out: conntrack, and the order in which the rules draw random numbers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
 from random import Random
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.proxy.backends import Backend, Locality, choose, find_locality, select_usable
 from k8sedu.kube.proxy.changes import ChangeTracker, Update
@@ -20,7 +18,7 @@ from k8sedu.kube.proxy.iptables.recent import Recent
 from k8sedu.kube.proxy.ports import ServicePort, ServicePortName
 from k8sedu.kube.proxy.settings import ProxySettings
 
-Destination: TypeAlias = tuple[str, int, str]
+type Destination = tuple[str, int, str]
 """Address, port and protocol."""
 
 

@@ -8,8 +8,6 @@ correspond to a rule of any tool.
 Source: kubernetes 1.35, pkg/proxy/iptables/proxier.go.
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.text.templates import values_of

@@ -4,8 +4,6 @@ The Service and the Nodes are the user's own objects. They are stored as JSON, s
 has them, too. A Pod only needs a name, a node and its readiness, because the script controls it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Snapshots of a Service in a whole cluster: the data that its picture needs besides the trace."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The settings of a run that a line of its script can change."""
 
-from __future__ import annotations
-
 from k8sedu.sim.faults import Fault
 from k8sedu.trace import Frozen, LineRecord, Trace
 

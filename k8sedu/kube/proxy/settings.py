@@ -13,8 +13,6 @@ nodeport_addresses.go.
 Left out: flags that do not affect rules (metrics, health ports, conntrack limits).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
@@ -29,16 +27,16 @@ from ipaddress import (
     ip_interface,
     ip_network,
 )
-from typing import Any, Literal, Self, TypeAlias
+from typing import Any, Literal, Self
 
 from k8sedu.defaults import KUBERNETES, get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import settings_class
 
-Address: TypeAlias = IPv4Address | IPv6Address
-Network: TypeAlias = IPv4Network | IPv6Network
-IpFamily: TypeAlias = Literal["IPv4", "IPv6"]
-LocalMode: TypeAlias = Literal["ClusterCIDR", "NodeCIDR", "BridgeInterface", "InterfaceNamePrefix"]
+type Address = IPv4Address | IPv6Address
+type Network = IPv4Network | IPv6Network
+type IpFamily = Literal["IPv4", "IPv6"]
+type LocalMode = Literal["ClusterCIDR", "NodeCIDR", "BridgeInterface", "InterfaceNamePrefix"]
 
 EVERYWHERE = {"IPv4": "0.0.0.0/0", "IPv6": "::/0"}
 LOOPBACK = ip_network("127.0.0.0/8")

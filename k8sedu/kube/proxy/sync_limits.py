@@ -5,8 +5,6 @@ pkg/util/async/bounded_frequency_runner.go.
 Left out: the periodic sync without a change.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.proxy.settings import is_release_at_least
 
 BURST = 2

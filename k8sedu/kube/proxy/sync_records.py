@@ -5,13 +5,11 @@ A real kube-proxy only has metrics for a part of this. Here, pictures and explan
 record, so that they need not guess why a node's rules are stale.
 """
 
-from __future__ import annotations
-
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.trace import Frozen
 
-WaitReason: TypeAlias = Literal["running_sync", "min_sync_period"]
+type WaitReason = Literal["running_sync", "min_sync_period"]
 
 
 class Wait(NamedTuple):

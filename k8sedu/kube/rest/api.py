@@ -16,8 +16,6 @@ concepts.
 Left out: protobuf responses.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from functools import partial

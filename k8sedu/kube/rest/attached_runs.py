@@ -7,8 +7,6 @@ behavior, but it looks like a fault of the simulation.
 Source: kubectl, pkg/cmd/run/run.go (handleAttachPod).
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.apiserver.handling.requests import ApiRequest
 from k8sedu.kube.images.programs import is_prompt

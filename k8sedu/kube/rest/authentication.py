@@ -3,8 +3,6 @@
 Source: kubernetes documentation, "Authenticating proxy" and "User impersonation".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import unquote
 

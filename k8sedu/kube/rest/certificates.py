@@ -12,8 +12,6 @@ Left out: other curves and RSA for the cluster's own keys; a certificate request
 kind of key.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 from collections.abc import Iterable
@@ -232,7 +230,7 @@ class SigningRequest(NamedTuple):
             request = x509.load_pem_x509_csr(text.encode())
             content = cls(request.subject, _public_der(request.public_key()))
             is_signed = request.is_signature_valid
-        except (ValueError, TypeError, UnsupportedAlgorithm, x509.InvalidVersion):
+        except ValueError, TypeError, UnsupportedAlgorithm, x509.InvalidVersion:
             raise CertificateError(
                 "got a text that is not a certificate request, expected a PEM file such as"
                 " `openssl req -new` writes"

@@ -9,8 +9,6 @@ Left out: RSA signatures; tokens are signed on the curve P-256. A token does not
 its Pod, and the token in a Secret has the same form as any other.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Callable, Iterable, Mapping

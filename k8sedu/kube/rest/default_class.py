@@ -6,8 +6,6 @@ cluster without a default class, such as one that kubeadm has set up.
 Source: Kubernetes documentation, "Persistent Volumes", "Class".
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

@@ -8,8 +8,6 @@ Source: kubernetes, staging/src/k8s.io/api/apidiscovery/v2/types.go,
 apimachinery/pkg/apis/meta/v1/types.go (APIGroup, APIResourceList).
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterable
 from hashlib import sha256

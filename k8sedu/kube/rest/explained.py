@@ -6,8 +6,6 @@ name and a type. Defaults are added from the classes.
 Source: Kubernetes documentation, "Concepts" and the API reference.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from typing import Any

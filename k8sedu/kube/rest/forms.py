@@ -6,8 +6,6 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/endpoints/handlers/response
 "Alternate representations of resources".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -3,8 +3,6 @@
 Source: the response of a real API server, release 1.35.
 """
 
-from __future__ import annotations
-
 CHECKS = (
     "ping",
     "log",

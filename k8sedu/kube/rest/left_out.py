@@ -6,8 +6,6 @@ list would suggest a typo or a broken control plane, so a warning says why they 
 Source: kubeadm, "Implementation details"; the objects and paths of a new API server, release 1.34.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple

@@ -8,8 +8,6 @@ Source: kubernetes 1.35, pkg/registry/core/pod/strategy.go (LogLocation),
 pkg/kubelet/kubelet_pods.go (validateContainerLogStatus).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import Literal, NamedTuple
 

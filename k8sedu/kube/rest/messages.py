@@ -4,8 +4,6 @@ connection.
 Source: RFC 9110; kubernetes documentation, "Kubernetes API Concepts".
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple, Protocol

@@ -8,8 +8,6 @@ Source: kubernetes-sigs/metrics-server 0.8, pkg/api/{pod,node}.go; kubernetes,
 staging/src/k8s.io/kube-aggregator.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any

@@ -6,8 +6,6 @@ Pod for a mistake.
 Source: Kubernetes documentation, "ConfigMaps", "Mounted ConfigMaps are updated automatically".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

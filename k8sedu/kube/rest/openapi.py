@@ -11,8 +11,6 @@ gnostic, openapiv2/OpenAPIv2.proto.
 Left out: the descriptions of the real document; `describe_api_field` has shorter ones.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache

@@ -4,8 +4,6 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/endpoints/handlers/{create,
 concepts, "Field validation".
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any

@@ -13,8 +13,6 @@ numbers: `.ci/list_protobuf.py`.
 Left out: encoding. Every client accepts JSON as the response.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Mapping

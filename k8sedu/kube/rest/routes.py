@@ -6,8 +6,6 @@
 Source: kubernetes documentation, "Kubernetes API Concepts", "Resource URIs".
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.apiserver.handling.requests import ApiRequest, Place, UnknownResourceError
 from k8sedu.kube.apiserver.rbac import Attributes

@@ -13,8 +13,6 @@
 Left out: all headers except the content type, the program and the impersonated user.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from urllib.parse import quote

@@ -7,8 +7,6 @@ Source: kubernetes, pkg/controller/certificates/signer/signer.go, pkg/apis/certi
 Left out: the rules about alternative names.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.kube.rest.certificates import CertificateError, SigningRequest

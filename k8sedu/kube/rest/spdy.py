@@ -13,11 +13,9 @@ Source: draft-mbelshe-httpbis-spdy-00 (SPDY/3); kubernetes, staging/src/k8s.io/s
 Left out: flow control, priorities, and pushing.
 """
 
-from __future__ import annotations
-
 import struct
 import zlib
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 
@@ -79,7 +77,7 @@ class Received(NamedTuple):
     is_last: bool
 
 
-Event: TypeAlias = Opened | Received
+type Event = Opened | Received
 
 
 class Spdy:

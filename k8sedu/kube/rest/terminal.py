@@ -11,8 +11,6 @@ No shell keeps running between lines. Each line runs in a new one, after a *setu
 repeats the earlier commands with a lasting effect, such as `cd` and assignments.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

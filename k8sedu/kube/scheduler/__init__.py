@@ -29,8 +29,6 @@ in one call) and `packing` (the scores on a GPU trace).
 The names below are loaded when they are first used.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

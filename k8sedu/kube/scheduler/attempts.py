@@ -9,8 +9,6 @@ Left out: queues, backoff and binding, which need time (`sim`); a Pod that fits 
 retried.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import numpy as np

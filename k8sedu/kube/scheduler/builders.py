@@ -15,8 +15,6 @@ if only limits are given. You can set any other field by its API name:
 ('b', 'default', '500m')
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """The fields in the frames of the scheduler's runs; `sim.frames` builds these frames."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Annotated, Protocol, cast
 

@@ -6,8 +6,6 @@ describes the violation. Tests, runs, pictures and homework share them.
 Source: kubernetes 1.35, pkg/scheduler; pkg/kubelet (a kubelet admits no Pod that does not fit).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from k8sedu.kube.api.objects import Node, Pod

@@ -1,7 +1,5 @@
 """What a puzzle can measure in a run of the scheduler; see `k8sedu.puzzles`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from typing import Any

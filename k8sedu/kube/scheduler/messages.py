@@ -11,8 +11,6 @@ Source: kubernetes, pkg/scheduler/framework/types.go (FitError), schedule_one.go
 (handleSchedulingFailure, truncateMessage), preemption.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 

@@ -10,8 +10,6 @@ Source: kubernetes 1.35, plugins/noderesources/{least_allocated,most_allocated}.
 `k8sedu.workload.packing`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import numpy as np

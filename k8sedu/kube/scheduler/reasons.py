@@ -7,8 +7,6 @@ value back.
 Source: kubernetes 1.35, the constants `ErrReason…` in pkg/scheduler/framework/plugins.
 """
 
-from __future__ import annotations
-
 CORDONED = "node(s) were unschedulable"
 OTHER_NODE = "node(s) didn't match the requested node name"
 OTHER_LABELS = "node(s) didn't match Pod's node affinity/selector"

@@ -9,8 +9,6 @@ listed under the release that enabled it by default. No scheduler of 1.36 or 1.3
 Left out: the plugin NodeDeclaredFeatures, which rejects nodes whose kubelet lacks a feature.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The cluster between the steps of a run, which `sim.live` records for the lab."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from operator import attrgetter

@@ -7,18 +7,16 @@ it.
 Source: kubernetes 1.35, staging/src/k8s.io/kube-scheduler/framework/interface.go (Code, Status).
 """
 
-from __future__ import annotations
-
 from enum import StrEnum
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
 
 from k8sedu.errors import K8sEduError
 
-Ints: TypeAlias = NDArray[np.int64]
-Truth: TypeAlias = NDArray[np.bool_]
+type Ints = NDArray[np.int64]
+type Truth = NDArray[np.bool_]
 
 MIN_SCORE = 0
 MAX_SCORE = 100

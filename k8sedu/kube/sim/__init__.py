@@ -27,8 +27,6 @@ Read in this order:
 Source: kubernetes 1.35; each file names its source.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

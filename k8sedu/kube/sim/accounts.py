@@ -5,8 +5,6 @@ their real cluster may have the account anyway. So a missing account is assumed 
 frames say so. Only an account that was deleted in this run is certainly missing.
 """
 
-from __future__ import annotations
-
 from k8sedu.corrections import Correction
 from k8sedu.defaults import Defaults
 from k8sedu.kube.api.objects.cluster import ServiceAccount

@@ -1,7 +1,5 @@
 """The API servers of a cluster, and the choice among them."""
 
-from __future__ import annotations
-
 from typing import Any, Protocol, cast
 
 from k8sedu.etcd.store.mvcc import Store

@@ -4,8 +4,6 @@ A well-known provisioner creates volumes here even if nobody has installed it, o
 start. In a real cluster, the claim would then stay `Pending`, so the claim gets an event.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.api.objects.storage import PersistentVolume, PersistentVolumeClaim

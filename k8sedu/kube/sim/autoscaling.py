@@ -11,8 +11,6 @@ of the autoscaler. Their frames have only the Deployment, its Pods and the autos
 Left out: failing Pods and full nodes.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from typing import Any, NamedTuple, cast

@@ -1,7 +1,5 @@
 """The frames of `kube.autoscale`, in the form of a cluster's frames. They have no nodes."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from k8sedu.trace import Frozen

@@ -5,8 +5,6 @@ probes and its single requests, and ends with it. All Services that select a Pod
 single requests leave, so a Pod never serves more than its capacity.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple

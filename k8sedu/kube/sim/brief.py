@@ -10,8 +10,6 @@ components report.
 Left out: the invariants, because they need complete frames. Only the runs for films have those.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, ClassVar, cast
 
@@ -21,7 +19,7 @@ from k8sedu.kube.api.objects import Deployment, EndpointSlice, Event, Pod, Servi
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.bodies import check_same_object
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.apiserver.storage import ObjectT, Storage, set_resource_version
+from k8sedu.kube.apiserver.storage import Storage, set_resource_version
 from k8sedu.kube.apiserver.strategy import new_uid, prepare_for_status_update
 from k8sedu.kube.controllers.registry import Controller
 from k8sedu.kube.controllers.runtime.events import EventRecorder
@@ -169,7 +167,7 @@ class Trusted(WithoutEvents):
         )
 
 
-def _store_unvalidated(
+def _store_unvalidated[ObjectT: ApiObject](
     server: ApiServer, api_object: ObjectT, merge: Callable[[ObjectT, ObjectT], ObjectT]
 ) -> ObjectT | None:
     """Replace the stored version of an object with the result of `merge(api_object, stored)`.
@@ -201,7 +199,7 @@ class UnwrittenStorage(Storage):
         self._objects.append(found)
         return b"%d" % (len(self._objects) - 1)
 
-    def read(self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:  # noqa: ARG002 (an override)
+    def read[ObjectT: ApiObject](self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:  # noqa: ARG002 (an override)
         """Return the object whose index is the value of this key."""
         return cast(ObjectT, set_resource_version(self._objects[int(kv.value)], kv.mod_revision))
 

@@ -1,7 +1,5 @@
 """The disruption budgets in the frames of a run."""
 
-from __future__ import annotations
-
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.objects import PodDisruptionBudget
 from k8sedu.trace import Frozen

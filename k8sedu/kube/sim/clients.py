@@ -7,8 +7,6 @@ endpoint, and a container listens there.
 Left out: NetworkPolicies, because these clients have no labels and no namespace.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable
 from typing import NamedTuple, Protocol

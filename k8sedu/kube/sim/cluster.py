@@ -8,8 +8,6 @@ Source: Kubernetes documentation, "Kubernetes Components".
 Left out: the cloud controller manager, DNS, and the network between the nodes.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress

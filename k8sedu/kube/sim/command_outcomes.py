@@ -4,8 +4,6 @@ The outcome follows from the requests and from what the API server has stored. I
 what kubectl prints: `scale` says "scaled" even if the number was the same before.
 """
 
-from __future__ import annotations
-
 import json
 
 from k8sedu.kube.api.errors import ApiError, BadRequestError, TooManyRequestsError
@@ -135,6 +133,6 @@ class Invocation:
 def _read_error_message(response: Answer) -> str:
     try:
         return str(json.loads(response.body)["message"])
-    except (ValueError, KeyError):
+    except ValueError, KeyError:
         # The response for an unknown path is plain text.
         return response.body.decode(errors="replace").strip()

@@ -8,8 +8,6 @@ A component uses only the members of `ComponentContext`, so you can read its cod
 the code of the cluster. Only the models of machines and networks use other parts of the cluster.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable
 from random import Random
 from typing import Any, Protocol

@@ -4,8 +4,6 @@ other parts of the control plane when a client reads them.
 Source: kubernetes, pkg/registry/core/componentstatus/rest.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from random import Random
 

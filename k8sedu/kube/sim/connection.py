@@ -6,11 +6,9 @@ unchanged. Each write records its actor and the earlier step that caused it. The
 the question "why did that happen?".
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
-from typing import Any, Literal, Protocol, TypeAlias, TypeVar, cast
+from typing import Any, Literal, Protocol, cast
 
 from k8sedu.host.memory_guard import check_memory
 from k8sedu.kube.api.errors import (
@@ -40,8 +38,7 @@ from k8sedu.kube.sim.decision_record import DecisionRecord
 from k8sedu.kube.sim.observer import Observer
 from k8sedu.kube.sim.places import LateEvents, Moment, Places, StaleServer
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
-Verb: TypeAlias = Literal["create", "update", "status", "delete", "bind", "evict"]
+type Verb = Literal["create", "update", "status", "delete", "bind", "evict"]
 VERBS: Mapping[str, Verb] = {"create": "create", "delete": "delete"}
 """The verb of a request → its verb in a run, if that is not `update`."""
 UNKNOWN_CAUSE = -1
@@ -325,7 +322,9 @@ class Connection:
         """Like `ApiServer.bind`."""
         return self._write("bind", lambda server: server.bind(name, node, **options))
 
-    def change_status(self, found: ObjectT, change: Callable[[ObjectT], ObjectT]) -> ObjectT | None:
+    def change_status[ObjectT: ApiObject](
+        self, found: ObjectT, change: Callable[[ObjectT], ObjectT]
+    ) -> ObjectT | None:
         """Read an object again, change its status and write it. Return None if the object was
         deleted or replaced by a new one with the same name.
         """

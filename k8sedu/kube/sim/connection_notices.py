@@ -1,7 +1,5 @@
 """The notices that a client in a Pod gets if the result of its connection depends on a guess."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

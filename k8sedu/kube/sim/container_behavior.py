@@ -5,8 +5,6 @@ No real program runs. A *guess* (or *doubt*) is a notice that tells the user wha
 assumed instead. Only *detailed nodes* (see `Settings`) report guesses.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Container, Exec, Pod, PodStatus, Probe
 from k8sedu.kube.api.pod_resources import is_sidecar
 from k8sedu.kube.images.installed import start_problem

@@ -4,8 +4,6 @@ at 30s crash container of web-7d4b9-x2x5k       its processes are killed
 at 30s hang web-7d4b9-x2x5k                     they answer nothing until they are restarted
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 

@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/registry/core/pod/rest; Kubernetes documentation, "
 between Nodes and the Control Plane".
 """
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 

@@ -8,8 +8,6 @@ Source: kubernetes 1.35, cmd/kube-controller-manager/app/controller_descriptor.g
 Left out: leader election between several managers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Protocol, cast

@@ -12,8 +12,6 @@ Source: curl's exit codes 6, 7, 28 and 60; BusyBox, networking/wget.c; Kubernete
 "DNS for Services and Pods".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from ipaddress import AddressValueError, IPv4Address, IPv4Network

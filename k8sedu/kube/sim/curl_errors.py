@@ -1,7 +1,5 @@
 """The reasons why a request fails, and the errors that `curl` and `wget` print for them."""
 
-from __future__ import annotations
-
 from k8sedu.kube.images.inside import Output
 
 NO_NAME = "no name"

@@ -8,8 +8,6 @@ An `Entrance` decides which Pod gets a connection. A Service and a cluster diffe
 Left out: the time that packets travel.
 """
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Callable
 from functools import partial

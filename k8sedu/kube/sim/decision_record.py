@@ -4,8 +4,6 @@ A decision is not a step, so it changes no digest. A decision to wait writes not
 appears in the frame of a later step. Its `time_us` says when it was made.
 """
 
-from __future__ import annotations
-
 import json
 from zlib import crc32
 

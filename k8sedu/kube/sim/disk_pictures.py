@@ -1,7 +1,5 @@
 """The disks of a cluster in the frames of a run, with their PersistentVolumeClaims and nodes."""
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects import PersistentVolumeClaim, VolumeAttachment
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.trace import Frozen

@@ -13,8 +13,6 @@ Source: kubernetes 1.35, pkg/kubelet/volumemanager.
 Left out: a served cluster that restarts forgets the disks that have no PersistentVolume.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, cast
 

@@ -8,8 +8,6 @@ Left out: the logs of these runs. And a Pod with `restartPolicy: Never` runs aga
 although a reboot would make it fail, so that stopping the server does not use up a Job's retries.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.objects.pod import ContainerStatus
 from k8sedu.kube.api.times import to_ms

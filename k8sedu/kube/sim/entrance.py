@@ -9,8 +9,6 @@ the port is closed. A packet to a dead node, or to an address without a Pod, get
 Left out: NetworkPolicies, and all ports of a Service but the first.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.errors import ApiError, NotFoundError

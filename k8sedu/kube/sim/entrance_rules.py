@@ -1,7 +1,5 @@
 """What the rules at the customers' entrance say about a Service, as values for a report."""
 
-from __future__ import annotations
-
 from k8sedu.kube.customers.records import ChoiceRule, RulesRow
 from k8sedu.kube.proxy.ports import ServicePort
 from k8sedu.kube.sim.kubelets import Kubelets

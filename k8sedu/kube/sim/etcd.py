@@ -10,8 +10,6 @@ Left out: linearizable reads, which contact the leader first. Without a leader, 
 as if they used linearizable reads (`kube.sim.connection`).
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.etcd.api import (

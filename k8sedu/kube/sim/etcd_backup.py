@@ -1,7 +1,5 @@
 """Read a cluster's objects from a file that `etcdctl snapshot save` has written."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from typing import Any

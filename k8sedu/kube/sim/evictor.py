@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/scheduler/framework/preemption/preemption.go (prepa
 prepareCandidateAsync); KEP-4832.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable, Sequence
 from typing import Any, Protocol
 
@@ -50,9 +48,7 @@ class Evictor:
         """Return whether deletions for this Pod are still being sent."""
         return pod.metadata.uid in self._preemptor_uids
 
-    def make_room(
-        self, pod: Pod, node: str, victims: Sequence[Pod]
-    ) -> Generator[simpy.Event, Any, None]:
+    def make_room(self, pod: Pod, node: str, victims: Sequence[Pod]) -> Generator[simpy.Event, Any]:
         """Delete the victims, and clear the nominations of less important Pods to this node."""
         nomination = {
             "pod": pod.key,
@@ -68,7 +64,7 @@ class Evictor:
 
     def _evict_victims(
         self, pod: Pod, node: str, victims: Sequence[Pod]
-    ) -> Generator[simpy.Event, Any, None]:
+    ) -> Generator[simpy.Event, Any]:
         generation = self.loop.generation
         yield self.scheduler.env.timeout(self.scheduler.settings.bind_ms * 1_000)
         if generation != self.loop.generation:

@@ -1,7 +1,5 @@
 """Find the machine or process that a fault names, or say which names are valid."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, cast
 
 from k8sedu.kube.sim.errors import ClusterError

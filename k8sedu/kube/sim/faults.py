@@ -25,8 +25,6 @@ time of its line until the component reaches this place:
 To add a fault, declare it here: scenarios, runs, animations, slides and the lab then support it.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from k8sedu.errors import choices

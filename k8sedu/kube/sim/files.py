@@ -1,7 +1,5 @@
 """The manifests that the commands of a scenario use: files in the scenario's folder."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from pathlib import Path

@@ -4,8 +4,6 @@ Most findings come with no step, so they first appear in the frame of a later on
 versions are therefore kept, each with its time, and a view can tell what was known in between.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from k8sedu.kube.api.objects import Pod

@@ -1,7 +1,5 @@
 """Fork a run of a cluster. The fork repeats the run from its files, lines and settings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from functools import partial

@@ -4,8 +4,6 @@ The simulation writes these groups and views read them. For objects of all other
 contains only their names, in `others`.
 """
 
-from __future__ import annotations
-
 GROUPS = {
     "Deployment": "deployments",
     "ReplicaSet": "sets",

@@ -4,8 +4,6 @@ An installation often creates custom resources before their operator. A later ob
 instead; see `kube.apiserver.operators`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.api.objects.pod import Pod

@@ -5,8 +5,6 @@ ReplicaSet, hand a Pod to another owner or write a status, and a real cluster ca
 controller also acts on its cache, so it cannot answer for a change that has not reached it yet.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.trace import Frozen, Step

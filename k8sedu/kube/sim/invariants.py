@@ -13,8 +13,6 @@ Source: kubernetes, pkg/controller/deployment/util (MaxSurge, MaxUnavailable); K
 documentation, "Deployments", "Controllers".
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from itertools import pairwise

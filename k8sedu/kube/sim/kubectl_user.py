@@ -4,8 +4,6 @@ result.
 External programs, such as a real kubectl, send requests instead, which `kube.rest` handles.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from functools import cached_property, partial

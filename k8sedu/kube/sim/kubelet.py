@@ -6,8 +6,6 @@ If a node crashes, its containers are lost without a report. If only the kubelet
 containers keep running, but are not managed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, Protocol
 

@@ -5,8 +5,6 @@ Source: Kubernetes documentation, "Nodes" (heartbeats); for how a kubelet manage
 `kube.kubelet`.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from random import Random

@@ -21,8 +21,6 @@ served cluster records such requests, so that you can run the same session again
 are kubectl commands.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, NoReturn

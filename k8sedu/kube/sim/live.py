@@ -8,11 +8,9 @@ To go back, save the cluster with `k8sedu.sim.checkpoints`, as `kube.lab.plan` d
 Left out: checkpoints of clusters with custom controllers or external clients, which use threads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from itertools import count
-from typing import Any, ClassVar, TypeVar, cast
+from typing import Any, ClassVar, cast
 
 from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.etcdserver.entry import Proposal
@@ -53,7 +51,6 @@ from k8sedu.sim.saved_state import Accesses
 from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.trace.script import Outcome, Script
 
-ReplyT = TypeVar("ReplyT")
 UPGRADES = ("/exec", "/attach", "/portforward")
 """Paths whose requests only open a bidirectional stream and do not change anything themselves."""
 PODS_PER_NODE = 110
@@ -288,7 +285,9 @@ class LiveCluster:
         line = Fault("command", self.now_us, Frozen(text=text))
         return self._run_for_reply(line, lambda: self.people.run_command(text))
 
-    def _run_for_reply(self, line: Fault, run: Callable[[], tuple[ReplyT, Outcome]]) -> ReplyT:
+    def _run_for_reply[ReplyT](
+        self, line: Fault, run: Callable[[], tuple[ReplyT, Outcome]]
+    ) -> ReplyT:
         """Add a line to the run, and carry it out for a caller that waits for its reply."""
         self.lines += (line,)
         running_line = self.cluster.script.begin(LINES, line)

@@ -20,8 +20,6 @@ Source: M. Harchol-Balter, "Performance Modeling and Design of Computer Systems"
 (M/M/1).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ Source: kubernetes-sigs/metrics-server, pkg/server; google/cadvisor (housekeepin
 Left out: adapters for metrics other than CPU and memory.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from typing import Any, Protocol

@@ -3,8 +3,6 @@
 Source: Kubernetes documentation, "DNS for Services and Pods".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from random import Random

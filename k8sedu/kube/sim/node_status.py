@@ -5,8 +5,6 @@ Source: Kubernetes documentation, "Nodes" (heartbeats); kubernetes 1.35,
 pkg/kubelet/kubelet_node_status.go and staging/src/k8s.io/component-helpers/apimachinery/lease.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from typing import Any, cast
 

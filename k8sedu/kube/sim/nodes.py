@@ -1,10 +1,8 @@
 """Nodes as their kubelets register them: their capacity, addresses and conditions."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from hashlib import md5
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from k8sedu.defaults import KUBERNETES_BUILD, get_defaults
 from k8sedu.kube.api import times
@@ -13,7 +11,7 @@ from k8sedu.kube.api.objects.meta import Condition
 from k8sedu.kube.api.reader import AMOUNTS, plain_node
 from k8sedu.kube.proxy.settings import ProxySettings
 
-NodeEvent: TypeAlias = tuple[Literal["Normal", "Warning"], str, str]
+type NodeEvent = tuple[Literal["Normal", "Warning"], str, str]
 """The type, reason and message of an event about a node."""
 SOFTWARE = {
     "architecture": "amd64",

@@ -4,8 +4,6 @@ It must not change the run. Beware of reads that do: `Decision.message` runs pre
 `Kubelet.serves` can write Events.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ nothing is drawn. It has only the fields that a film, a table or a test needs, a
 The picture of an object is created at each write, and all frames until the next write share it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 

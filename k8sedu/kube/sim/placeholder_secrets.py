@@ -9,8 +9,6 @@ or forgotten Secret is still missing.
 Left out: Secrets that no Pod needs.
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Iterator, Mapping
 from typing import Any

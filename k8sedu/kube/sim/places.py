@@ -9,17 +9,15 @@ removed, and it shows what matters.
 Source: Sieve (OSDI 2022), which injects faults at such places in the work of real controllers.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
-from typing import Any, Literal, Protocol, TypeAlias
+from typing import Any, Literal, Protocol
 
-Moment: TypeAlias = Literal["request", "before write", "write"]
+type Moment = Literal["request", "before write", "write"]
 """`request`: the component sends a request. `before write`: it sends a request that changes
 something. `write`: the API server has executed such a request.
 """
-Action: TypeAlias = Callable[[Any], bool | None]
+type Action = Callable[[Any], bool | None]
 """A function that is called at a place, with the component's connection. It returns whether the
 component gets no response to its request.
 """

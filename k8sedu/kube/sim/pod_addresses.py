@@ -3,8 +3,6 @@
 Source: containernetworking/plugins, plugins/ipam/host-local.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.sim.nodes import pod_network
 
 HOSTS = 250

@@ -16,12 +16,10 @@ A probe or a call of `curl` gets the wait that the queue predicts when it is sen
 Left out: other processes that compete for the CPU, and a drain by a shell script's `trap`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import partial
 from math import inf
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects import Pod, PodSpec
@@ -40,7 +38,7 @@ from k8sedu.kube.kubelet.worker import KubeletAction, PodWorker
 from k8sedu.kube.sim.queues import ONE_THREAD, Clock, PodQueue, Request, Speed
 from k8sedu.trace import Frozen
 
-Watched: TypeAlias = dict[tuple[str, str], PodQueue]
+type Watched = dict[tuple[str, str], PodQueue]
 """UID of a Pod and name of a container under load → its queue, until the kubelet sees it exit."""
 
 

@@ -6,8 +6,6 @@ A failed request is retried every second until the API server has accepted it.
 Source: kubernetes 1.35, pkg/kubelet/status/status_manager.go (syncPod).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import cast
 
@@ -99,7 +97,7 @@ class PodReporter:
                 grace_period_s=0,
                 now_ms=self.cluster.now_ms,
             )
-        except (NotFoundError, ConflictError):
+        except NotFoundError, ConflictError:
             return
         except ApiError:
             self.cluster.later(RETRY_US, lambda: self.remove(pod))

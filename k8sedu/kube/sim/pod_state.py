@@ -1,7 +1,5 @@
 """A Pod as a user's process reads it, in a whole cluster and in the run of one Service."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from k8sedu.trace import Frozen

@@ -1,7 +1,5 @@
 """Users' SimPy processes in a cluster; `k8sedu.sim.rehearsal` explains how they run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import partial
 

@@ -9,13 +9,11 @@ Source: `kube.proxy.sync_limits`.
 Left out: the rules themselves; `kube.proxy.routes` has what they decide.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from itertools import chain
 from random import Random
-from typing import Any, Literal, Protocol, TypeAlias, cast
+from typing import Any, Literal, Protocol, cast
 
 from k8sedu.corrections import Correction
 from k8sedu.kube.api.errors import ApiError
@@ -35,7 +33,7 @@ from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
 from k8sedu.trace.sharing import Shared
 
-Holdup: TypeAlias = Literal["", "stopped", "cut off", "min_sync_period"]
+type Holdup = Literal["", "stopped", "cut off", "min_sync_period"]
 
 
 class ProxyJournal(Journal, Protocol):

@@ -10,8 +10,6 @@ Source: M. Harchol-Balter, "Performance Modeling and Design of Computer Systems"
 Left out: threads, a limit on the queue's length, and a probe with a port and a thread of its own.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from functools import partial

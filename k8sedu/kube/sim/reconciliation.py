@@ -8,8 +8,6 @@ at once.
 Left out: time. You decide how long each step is shown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from random import Random
 from typing import Literal, NamedTuple

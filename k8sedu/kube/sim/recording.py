@@ -63,8 +63,6 @@ Frames, all of them `Frozen`, objects by `namespace/name`:
     events        the last twelve: (object, type, reason, message, count)
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from typing import Any, Protocol

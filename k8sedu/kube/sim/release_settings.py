@@ -4,8 +4,6 @@ A call without them gets the current defaults. A stored run without them has the
 because k8sedu did not store them before 0.8.0.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

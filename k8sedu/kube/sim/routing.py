@@ -7,10 +7,8 @@ Source: `kube.proxy.routes`.
 Left out: NetworkPolicies, which `curl` applies afterwards.
 """
 
-from __future__ import annotations
-
 from random import Random
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.kube.proxy.backends import Backend
 from k8sedu.kube.proxy.routes import Destination, Route
@@ -18,7 +16,7 @@ from k8sedu.kube.sim.kubelets import Kubelets
 from k8sedu.kube.sim.nodes import node_ip
 from k8sedu.kube.sim.proxies import Proxy
 
-Failure: TypeAlias = Literal[
+type Failure = Literal[
     "",
     "no rule",
     "no endpoints",

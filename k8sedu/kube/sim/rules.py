@@ -1,7 +1,5 @@
 """Rules of controllers that you can switch off in a run, to see what happens without them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.errors import K8sEduError

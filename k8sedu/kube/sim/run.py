@@ -1,7 +1,5 @@
 """The function that runs a cluster. It takes manifests, lines and a seed, and returns a trace."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping
 from contextlib import closing

@@ -5,8 +5,6 @@ binds Pods through the API server.
 sends the requests and reports. This module handles the watches.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import repeat
 from typing import Any, cast

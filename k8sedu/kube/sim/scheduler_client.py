@@ -3,8 +3,6 @@
 The scheduling loop and the evictor use only this part of the program.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Mapping
 from typing import Any, Protocol, cast
 

@@ -14,8 +14,6 @@ Source: kubernetes 1.35, pkg/scheduler/schedule_one.go (ScheduleOne, schedulingC
 handleSchedulingFailure).
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable
 from typing import Any
 
@@ -125,7 +123,7 @@ class SchedulerLoop:
         if not self.alarm.triggered:
             self.alarm.succeed()
 
-    def _schedule_forever(self) -> Generator[simpy.Event, Any, None]:
+    def _schedule_forever(self) -> Generator[simpy.Event, Any]:
         while True:
             queued_pod = self.queue.pop(now_ms=self.scheduler.now_ms) if self.works else None
             if queued_pod is None:
@@ -141,7 +139,7 @@ class SchedulerLoop:
                 self.thinking = ""
                 self.queue.return_unschedulable(queued_pod, [], now_ms=self.scheduler.now_ms)
 
-    def _flush_periodically(self) -> Generator[simpy.Event, Any, None]:
+    def _flush_periodically(self) -> Generator[simpy.Event, Any]:
         """Flush the backoff queue every second. Every 30 s, also flush unschedulable Pods that have
         waited for five minutes.
         """
@@ -165,7 +163,7 @@ class SchedulerLoop:
 
     # -- one attempt -------------------------------------------------------------------------------
 
-    def _schedule_one(self, queued_pod: QueuedPod) -> Generator[simpy.Event, Any, None]:
+    def _schedule_one(self, queued_pod: QueuedPod) -> Generator[simpy.Event, Any]:
         scheduler = self.scheduler
         generation = self.generation
         if not scheduler.is_waiting(queued_pod.pod):
@@ -257,7 +255,7 @@ class SchedulerLoop:
 
     def _run_binding_cycle(
         self, queued_pod: QueuedPod, decision: Decision, status: Status
-    ) -> Generator[simpy.Event, Any, None]:
+    ) -> Generator[simpy.Event, Any]:
         generation = self.generation
         pod = queued_pod.pod
         node = decision.node
@@ -364,7 +362,7 @@ class SchedulerLoop:
 
     def _handle_unschedulable(
         self, queued_pod: QueuedPod, decision: Decision
-    ) -> Generator[simpy.Event, Any, None]:
+    ) -> Generator[simpy.Event, Any]:
         """Handle a Pod that fits on no node: try preemption, write the reason into its status, and
         queue it again.
         """

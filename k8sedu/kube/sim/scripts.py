@@ -1,7 +1,5 @@
 """The script of `kube.simulate`: how it differs from a manifest, and the files that it names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path

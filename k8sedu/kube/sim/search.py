@@ -13,8 +13,6 @@ With a controller that you have written yourself, it looks for a run that breaks
 Each try has its own stream of random numbers, so you can repeat it from its number and the seed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from random import Random

@@ -3,8 +3,6 @@
 This module does not import the simulation, so views and labs can read the same defaults.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

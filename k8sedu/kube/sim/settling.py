@@ -4,8 +4,6 @@ A cluster is never silent, because leases are renewed and failing containers res
 the run waits only for what can still change: a start, a probe's result, a retry or a first Job.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import Any
 

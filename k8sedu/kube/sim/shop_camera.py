@@ -3,8 +3,6 @@
 The camera only reads, so a run has the same steps with and without it.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import count, islice

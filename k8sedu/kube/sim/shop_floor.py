@@ -1,7 +1,5 @@
 """Reads a Service's Pods, its EndpointSlice and the customers' rules, without affecting the run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Start and stop the machines and processes of a cluster by name, as `faults` does."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:

@@ -4,8 +4,6 @@
 the command that submits the manifest prints the guesses that the kubelet will report later.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.meta import ApiObject, OwnerReference
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.kubelet.behavior_language import Scenario

@@ -2,8 +2,6 @@
 in the API server.
 """
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from k8sedu.kube.api.errors import AlreadyExistsError, ApiError, NotFoundError

@@ -9,8 +9,6 @@ Left out: differences between the rules of two nodes, and the uneven shares that
 `externalTrafficPolicy: Local` causes, which `kube.proxy.sim` shows.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple, Protocol
 
 from k8sedu.corrections import Correction

@@ -6,8 +6,6 @@ declares no port in a Pod that may finish. `kubelet.port_server` has the rule fo
 `kubelet.shell.unknown_files` the one for files.
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.kube.api.objects.pod import Container, Pod

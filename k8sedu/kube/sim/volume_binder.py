@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/scheduler/framework/plugins/volumebinding/binder.go
 bindAPIUpdate, checkBindings).
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable
 from typing import Any, Protocol
 

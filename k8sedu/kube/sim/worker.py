@@ -5,8 +5,6 @@ The controller itself is a pure core without a clock. This module passes it one 
 next key follows after all requests for the previous one have been answered.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import Any, Protocol

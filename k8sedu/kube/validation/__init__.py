@@ -2,8 +2,6 @@
 before it stores an object.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

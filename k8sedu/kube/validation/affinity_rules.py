@@ -8,8 +8,6 @@ Source: kubernetes 1.35, pkg/apis/core/validation/validation.go (validateAffinit
 Left out: matchLabelKeys and mismatchLabelKeys.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.api import names

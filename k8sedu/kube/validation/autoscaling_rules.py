@@ -4,8 +4,6 @@ Source: kubernetes 1.35, pkg/apis/autoscaling/validation/validation.go.
 Left out: whether the names of metrics are valid path segments.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import cast
 

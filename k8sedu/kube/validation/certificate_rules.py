@@ -4,8 +4,6 @@ Source: kubernetes 1.35, pkg/apis/certificates/validation/validation.go.
 Left out: the content of the PEM block, which the signer checks.
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterator
 

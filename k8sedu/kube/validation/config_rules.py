@@ -6,8 +6,6 @@ keys of that type, so that a Pod that needs a certificate finds it.
 Source: kubernetes 1.35, pkg/apis/core/validation/validation.go (ValidateSecret, ValidateConfigMap).
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import re
@@ -94,7 +92,7 @@ def secret_problems(found: ApiObject) -> Problems:
 def _json_problems(encoded: str, field: str) -> Problems:
     try:
         json.loads(base64.b64decode(encoded))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         yield invalid(field, "<secret contents redacted>", "must be valid JSON")
 
 

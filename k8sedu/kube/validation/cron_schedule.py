@@ -12,8 +12,6 @@ Source: github.com/robfig/cron v3, parser.go and spec.go, which Kubernetes uses;
 exact.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import lru_cache

@@ -9,8 +9,6 @@ Left out: conversion between versions, and schemas with references. For rules in
 `apiserver/crd_rules`.
 """
 
-from __future__ import annotations
-
 import json
 import operator
 from collections import Counter

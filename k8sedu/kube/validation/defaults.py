@@ -13,12 +13,10 @@ Left out: cluster IPs and node ports of Services, which are allocated; service a
 volumes.
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Callable, Mapping
 from copy import deepcopy
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from k8sedu.kube.api.fields import Value, defaults_of
 from k8sedu.kube.api.memoize import memoized
@@ -62,7 +60,6 @@ from k8sedu.kube.validation.pod_defaults import (
 from k8sedu.kube.validation.role_rules import RBAC
 
 Document = dict[str, Any]
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 
 FIRST_STATUS: dict[str, Document] = {
     "Namespace": {"phase": "Active"},
@@ -73,7 +70,7 @@ FIRST_STATUS: dict[str, Document] = {
 """Kind → the status of every new object; a status in the manifest is ignored."""
 
 
-def with_defaults(found: ObjectT) -> ObjectT:
+def with_defaults[ObjectT: ApiObject](found: ObjectT) -> ObjectT:
     """Return the object as the API server would store it.
 
     >>> from k8sedu.kube.api.objects import Pod

@@ -10,8 +10,6 @@ pkg/apiserver/schema.
 Left out: rules in CEL, which `apiserver/crd_rules` checks.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

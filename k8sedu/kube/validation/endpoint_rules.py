@@ -8,8 +8,6 @@ Source: kubernetes, pkg/apis/core/validation/validation.go (ValidateNonSpecialIP
 ValidateEndpoints), pkg/apis/discovery/validation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network

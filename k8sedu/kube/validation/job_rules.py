@@ -4,8 +4,6 @@ Source: kubernetes 1.35, pkg/apis/batch/validation/validation.go.
 Left out: the syntax of `succeededIndexes`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import cast
 

@@ -7,8 +7,6 @@ Source: kubernetes 1.35, pkg/apis/networking/validation/validation.go.
 Left out: backends other than Services, and annotations of particular controllers.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any, cast

@@ -11,8 +11,6 @@ Source: responses of kube-apiserver 1.34 to manifests with many mistakes.
 Left out: kinds that are not listed here keep the order of their rules.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -9,8 +9,6 @@ the same in Python are checked.
 Source: pkg.go.dev/regexp/syntax.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import Any
@@ -67,7 +65,7 @@ def compile_go_pattern(pattern: str) -> Any:
 def _compile_with_re(pattern: str) -> re.Pattern[str] | None:
     try:
         return None if RE2_ONLY_SYNTAX.search(pattern) else re.compile(pattern, re.ASCII)
-    except (re.error, OverflowError):
+    except re.error, OverflowError:
         return None
 
 

@@ -5,8 +5,6 @@ The requests of a container follow from its limits only in a Pod, not in a templ
 Source: kubernetes 1.35, pkg/apis/core/v1/defaults.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -9,8 +9,6 @@ ValidatePodUpdate).
 Left out: rules for fields that no model here uses.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -10,8 +10,6 @@ Left out: fields that do not affect scheduling (removed volume types, host alias
 secrets, seccomp).
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterable, Iterator, Mapping
 

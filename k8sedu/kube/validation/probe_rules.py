@@ -6,8 +6,6 @@ validateInitContainers).
 Left out: HTTP headers, and stop signals.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

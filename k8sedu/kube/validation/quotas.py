@@ -13,8 +13,6 @@ Left out: pods that are stuck long after their grace period; claims that are bei
 VolumeAttributesClass.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from k8sedu.kube.api.kinds import group

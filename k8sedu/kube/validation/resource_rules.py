@@ -11,8 +11,6 @@ pkg/apis/core/helper/helpers.go.
 Left out: ResourceClaims for devices (DRA).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from k8sedu.kube.api import names

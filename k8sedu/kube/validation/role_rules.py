@@ -6,8 +6,6 @@ Otherwise, a user who may add users to the binding could make them cluster admin
 Source: kubernetes 1.35, pkg/apis/rbac/validation/validation.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

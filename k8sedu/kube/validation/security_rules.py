@@ -5,8 +5,6 @@ validateSeccompProfileField, ValidateAppArmorProfileField).
 Left out: options for Windows and SELinux.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

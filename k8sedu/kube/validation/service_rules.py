@@ -4,8 +4,6 @@ Source: kubernetes 1.35, pkg/apis/core/validation/validation.go (ValidateService
 Left out: rules for dual-stack addresses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import cast
 

@@ -5,8 +5,6 @@ ValidatePersistentVolumeSpec), pkg/apis/storage/validation.
 Left out: rules for rare volume types, and data sources of claims.
 """
 
-from __future__ import annotations
-
 from typing import cast
 
 from k8sedu.kube.api import names

@@ -7,8 +7,6 @@ Source: kubernetes 1.35, pkg/apis/apps/validation/validation.go (ValidateDeploym
 neighbors).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.api import selectors

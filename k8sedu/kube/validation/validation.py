@@ -8,8 +8,6 @@ pkg/apis/batch/validation, pkg/apis/policy.
 Left out: rules for fields that no model here uses.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

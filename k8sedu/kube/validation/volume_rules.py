@@ -8,8 +8,6 @@ validateVolumeMounts, validateEnv, validateEnvFrom).
 Left out: rules for rare volume types.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any

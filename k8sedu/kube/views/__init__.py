@@ -25,8 +25,6 @@
 - `table`: a run as a table, with the time, actor, action and cause of each step
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -10,8 +10,6 @@ Source: Kubernetes documentation, "Kubernetes Components".
 Left out: several API servers, and the communication between etcd members, which `k8sedu.etcd` has.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 

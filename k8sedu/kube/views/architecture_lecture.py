@@ -4,8 +4,6 @@ Deployment through them.
 Left out: kube-proxy's rules and the container runtime, which the detailed film shows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.views.architecture_script import Chapter

@@ -11,8 +11,6 @@ Left out: the cloud controller manager, add-ons such as DNS, and the requests of
 kubelet (logs, exec).
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.language import Words

@@ -1,11 +1,9 @@
 """The function that shows any run of a cluster as a film, with a choice of views."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from typing import Literal, TypeAlias, cast
+from typing import Literal, cast
 
 from k8sedu.kube.views.cluster.film import FilmError, film
 from k8sedu.kube.views.cluster.traffic import estimate_requests
@@ -17,7 +15,7 @@ from k8sedu.stage.widgets.run_recipes import Origin
 from k8sedu.stage.widgets.sentence import NO_RUN, Sentence
 from k8sedu.trace import Frozen, Step, Trace
 
-View: TypeAlias = Literal["cluster", "scaling", "ordinals"]
+type View = Literal["cluster", "scaling", "ordinals"]
 FILMS: dict[str, Callable[..., Document]] = {
     "cluster": partial(film, shows="pods"),
     "scaling": scaling_film,

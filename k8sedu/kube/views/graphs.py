@@ -7,8 +7,6 @@ reacted. Each step of a run of `kube.simulate` records the step that caused it. 
 chain from an answered request back to the user's command.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, SupportsIndex
 

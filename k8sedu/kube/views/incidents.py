@@ -1,7 +1,5 @@
 """The faults, the changes of etcd's leader and the commands of a cluster's run, for its charts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.views.script_steps import (

@@ -7,8 +7,6 @@ Source: Kubernetes documentation, "Pod Lifecycle", "EndpointSlices" and "Node St
 and in Chinese.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any, Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """The picture of a message, a moving dot that shows its kind or its outcome."""
 
-from __future__ import annotations
-
 from k8sedu.kube.views.looks import MESSAGE_LOOKS
 from k8sedu.stage.scenes.motion import Number
 from k8sedu.stage.scenes.shapes import Token

@@ -7,8 +7,6 @@ Left out: objects without a relation to any of these, such as a StorageClass; Pe
 since a PVC represents its disk; and nodes as separate boxes.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import NamedTuple
 

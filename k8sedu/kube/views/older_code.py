@@ -3,8 +3,6 @@
 Only older programs use them, through the table in `k8sedu/loading/older_paths.py`.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.views.cluster.names import label_objects
 from k8sedu.stage.scenes.theme import VERSION_COLORS
 

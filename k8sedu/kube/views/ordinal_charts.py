@@ -1,7 +1,5 @@
 """A chart of the nodes of each StatefulSet Pod and its disk over time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The picture of a cluster for one StatefulSet, and the names of that set's Pods and claims."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The box of a Pod, with the icon of its state, its name, and a second line if there is room."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.views.looks import POD_LOOKS, Look

@@ -4,8 +4,6 @@ Pods at any time.
 Left out: container restarts, which do not create a new Pod.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The load of a Service and the memory of Pods, as curves over the recent past of a lab."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial

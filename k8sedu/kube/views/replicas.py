@@ -1,7 +1,5 @@
 """The picture of a cluster for the smallest example of reconciliation: one ReplicaSet, no time."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -2,8 +2,6 @@
 of Pods that respond, and the response time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import groupby
 from typing import NamedTuple

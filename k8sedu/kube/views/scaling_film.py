@@ -2,8 +2,6 @@
 calculation, and the Pods that it asks for.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.views.cluster.picture.arrangement import Wishes
 from k8sedu.kube.views.cluster.picture.filming import Filming, cut_moments, prepare_run
 from k8sedu.kube.views.cluster.picture.parts import ALL_PARTS

@@ -1,7 +1,5 @@
 """Frames for a run of `kube.autoscale` that was saved before 0.8.0, and so has none."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.kube.sim.autoscaling_frames import build_frame

@@ -2,8 +2,6 @@
 and the decisions between them.
 """
 
-from __future__ import annotations
-
 from itertools import groupby
 from typing import NamedTuple
 

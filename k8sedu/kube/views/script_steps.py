@@ -5,8 +5,6 @@ if it had one. The outcome is the one at the time of the step: a drain that time
 still begun.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple, cast
 
 from k8sedu.kube.sim.faults import fault_of

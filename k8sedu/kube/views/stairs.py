@@ -5,8 +5,6 @@ Each program takes the Pod up one stair. If a program is stopped, the Pod does n
 program's stair.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

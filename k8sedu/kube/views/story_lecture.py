@@ -7,8 +7,6 @@ Most kinds of steps are named after a request. Three concern a watch: the client
 Left out: the strip of revisions, and all but the newest copy of each client.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.views.cluster.names import label_objects

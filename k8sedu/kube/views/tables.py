@@ -1,7 +1,5 @@
 """A table of a cluster's run, with the time, actor, action and cause of each step."""
 
-from __future__ import annotations
-
 import pandas as pd
 
 from k8sedu.kube.views.cluster.captions import sentence

@@ -6,8 +6,6 @@ For a Job, each lane is a Pod, with an icon for its result and a dotted line for
 the next attempt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 

@@ -11,8 +11,6 @@ table of these shares after each task. `user_roles` maps each user to the name o
 Left out: the election of a new master, which lesson 1 shows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from fractions import Fraction

@@ -3,8 +3,6 @@
 `frame.more` has the state that only Mesos records. A role is the name of a color.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from k8sedu.language import Words

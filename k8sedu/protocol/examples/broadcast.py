@@ -9,8 +9,6 @@ Source: Hadzilacos and Toueg 1994; Cachin, Guerraoui and Rodrigues 2011, section
 Left out: retransmission, and more than one message.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.language import join_with_and, say

@@ -10,8 +10,6 @@ Source: Garcia-Molina 1982, "Elections in a Distributed Computing System". Here 
 its announcement as a heartbeat.
 """
 
-from __future__ import annotations
-
 from k8sedu.language import join_with_and, say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import World, in_chinese

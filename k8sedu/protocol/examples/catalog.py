@@ -1,7 +1,5 @@
 """The examples by name, so that a scenario or a saved page can choose one without any code."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Iterable
 from importlib import import_module

@@ -11,8 +11,6 @@ Source: Birman, Schiper and Stephenson 1991, "Lightweight Causal and Atomic Grou
 Left out: crashes and lost messages, which the reliable broadcast below this layer handles.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.language import join_with_and, say

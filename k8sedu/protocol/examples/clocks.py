@@ -9,8 +9,6 @@ Source: Lamport 1978, "Time, Clocks, and the Ordering of Events"; Fidge 1988; Ma
 Left out: crashes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from itertools import permutations
 
@@ -46,7 +44,7 @@ class Process(Node):
     def on_hello(self, _sender: str, lamport: int, vector: tuple[int, ...]) -> None:
         """Catch up with the sender's clocks, and then count this event."""
         self.lamport = max(self.lamport, lamport)
-        self.vector = tuple(map(max, self.vector, vector))
+        self.vector = tuple(map(max, self.vector, vector, strict=False))
         self.tick()
 
     def tick(self) -> None:

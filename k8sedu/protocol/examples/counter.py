@@ -8,8 +8,6 @@ Source: Shapiro, Preguiça, Baquero and Zawirski 2011 (the state-based grow-only
 Left out: decrements, and the periodic resending that makes up for lost messages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.language import say
@@ -50,7 +48,7 @@ class Replica(Node):
 
     def merge(self, mine: Counts, theirs: Counts) -> Counts:
         """Return the larger count in each position."""
-        return tuple(map(max, mine, theirs))
+        return tuple(map(max, mine, theirs, strict=False))
 
     CAPTIONS = (
         Caption("{name} counts a like: {counts}", "{name} 记下一个赞：{counts}", sets="likes"),

@@ -7,8 +7,6 @@ simulation can run it: a search fires timers at any moment, and breaks it withou
 Source: Lynch 1996, "Distributed Algorithms", section 6.2 (FloodSet).
 """
 
-from __future__ import annotations
-
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.system import System, check_count, make_node_names
 from k8sedu.protocol.wording import Caption

@@ -10,8 +10,6 @@ Source: Burrows 2006, "The Chubby lock service", section 2.4, where the token is
 Left out: renewing a lease, and releasing the lock early.
 """
 
-from __future__ import annotations
-
 from k8sedu.language import say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import World, in_chinese

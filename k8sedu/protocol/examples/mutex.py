@@ -8,8 +8,6 @@ Source: Ricart and Agrawala 1981, "An Optimal Algorithm for Mutual Exclusion in 
 Left out: crashes, which block the algorithm. Each process enters only once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.language import join_with_and, say

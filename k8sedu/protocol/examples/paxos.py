@@ -18,10 +18,8 @@ Source: Lamport 2001, "Paxos Made Simple"; Stateright's `examples/paxos.rs`.
 Left out: retries, and therefore progress; a log of many values (Multi-Paxos).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu import limits
 from k8sedu.language import join_with_commas, say
@@ -33,11 +31,11 @@ from k8sedu.protocol.wording import Caption
 from k8sedu.trace import Frozen
 from k8sedu.trace.linearizability import Operation, is_linearizable
 
-Ballot: TypeAlias = tuple[int, str]
+type Ballot = tuple[int, str]
 """A round and the proposer's name, so that no two proposers use the same ballot."""
-Proposal: TypeAlias = tuple[str, str]
+type Proposal = tuple[str, str]
 """A client and its value."""
-Accepted: TypeAlias = tuple[Any, ...]
+type Accepted = tuple[Any, ...]
 """A ballot and its proposal, or the empty tuple, which sorts before all others.
 
 For example, in `((1, "n1"), ("c1", "A"))`, `[1]` is the proposal and `[1][1]` its value.

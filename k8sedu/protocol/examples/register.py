@@ -8,8 +8,6 @@ Source: Gifford 1979, "Weighted Voting for Replicated Data"; Attiya, Bar-Noy and
 Left out: several writers, which first have to ask a quorum for the latest version; retransmission.
 """
 
-from __future__ import annotations
-
 from k8sedu.language import say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import World, in_chinese

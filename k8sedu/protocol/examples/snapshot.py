@@ -8,8 +8,6 @@ Source: Chandy and Lamport 1985, "Distributed Snapshots".
 Left out: collecting the saved states in one place, and several snapshots at once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.language import join_with_and, say

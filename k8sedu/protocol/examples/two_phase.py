@@ -13,8 +13,6 @@ Source: Gray and Lamport 2006, section 3; Stateright's `examples/2pc.rs` for the
 Left out: the request to prepare, and sending a message again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu import limits

@@ -12,8 +12,6 @@
 There is no clock, so any timer can fire at any moment, as in a search.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

@@ -4,8 +4,6 @@ A frame has every node's status, variables, timers and calls. Each variable is t
 data for programs, and as the text that the animation shows. Messages are numbered as they are sent.
 """
 
-from __future__ import annotations
-
 import dis
 import inspect
 from collections.abc import Callable, Iterator, Mapping

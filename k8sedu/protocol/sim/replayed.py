@@ -5,8 +5,6 @@ grow and grow. Its beginning shows the problem just as well, so the replay stops
 which the same progress condition is not met.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from contextlib import suppress

@@ -6,8 +6,6 @@ as text and the `trace` for the animation. Only a transcript earns points, so th
 other parts without checking them.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory

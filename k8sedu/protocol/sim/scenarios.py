@@ -10,8 +10,6 @@ A scenario names one of the examples, and never a file with code, so it is safe 
 own protocol with a scenario, pass its system to `run_scenario`.
 """
 
-from __future__ import annotations
-
 import os
 
 from k8sedu.protocol.examples.catalog import EXAMPLES, system_of

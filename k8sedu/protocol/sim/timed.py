@@ -4,8 +4,6 @@ A search looks for the one unlucky run. A simulation shows an ordinary run, or t
 describe with faults. Handlers take no time.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from typing import cast

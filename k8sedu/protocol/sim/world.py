@@ -1,7 +1,5 @@
 """The world of a timed run: the network between the nodes, and their clocks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NamedTuple
 

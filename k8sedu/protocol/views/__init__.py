@@ -12,8 +12,6 @@ Read in this order:
 These files read only a trace, so they never run the code of a protocol.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -7,8 +7,6 @@ one. A row with `skipped` stands for that many omitted steps. A violation's deta
 and, again under the name `detail`, its explanation; both are pairs of English and Chinese.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby

@@ -7,8 +7,6 @@ A slot is the place of one variable on the card; its name takes the first `inden
 `TIMERS` are drawn like variables, and show a client's requests and the running timers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import NamedTuple

@@ -10,8 +10,6 @@ Rows are counted by `number`: `now` is the current row, and `first` the topmost 
 own number, and an accent is a highlight color, or "" for none.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from itertools import accumulate, groupby

@@ -4,8 +4,6 @@ Each node has a card with its variables, above a sequence diagram with one row f
 also has a tray below the diagram, with the messages in flight. A family is the nodes of one class.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Literal

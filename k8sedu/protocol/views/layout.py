@@ -14,8 +14,6 @@ A family is the nodes of one class, and a lane is the x of a lifeline. `CALLS` i
 variable, and has a line for each request of a client. All lengths are in px.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections import Counter

@@ -4,8 +4,6 @@ A `Point` is a candidate for a slide, and points with the same topic are events 
 The role "line" is for a line of the user's script, or any other step that is not routine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.language import Words, say

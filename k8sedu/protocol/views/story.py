@@ -6,8 +6,6 @@ long, its middle becomes one row that says how many steps are left out. In a cou
 ticks of a timer share one row, up to the tick that sends something.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence

@@ -3,8 +3,6 @@
 Delayed messages come last, so delaying a message makes room for one that did not fit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

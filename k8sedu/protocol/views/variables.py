@@ -8,8 +8,6 @@ In a frame, a node has each variable twice: its value in `variables`, and as a s
 Only clients have `calls`, which are their requests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

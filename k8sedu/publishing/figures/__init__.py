@@ -11,22 +11,20 @@ Left out: PNG. Browsers, slides and papers accept SVG, in which text remains tex
 fonts.
 """
 
-from __future__ import annotations
-
 import importlib
 import pkgutil
 from collections.abc import Callable, Iterable
 from html import escape
 from pathlib import Path
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.host.files import write_whole
 
-Draw: TypeAlias = Callable[[], str]
+type Draw = Callable[[], str]
 """A figure: a function that returns SVG text, the same on every call and every machine."""
 
-Outcome: TypeAlias = Literal["same", "written", "differs", "missing"]
+type Outcome = Literal["same", "written", "differs", "missing"]
 """The result for a figure: unchanged, written, or (with `check`) different or missing.
 """
 

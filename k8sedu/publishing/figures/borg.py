@@ -2,8 +2,6 @@
 model.
 """
 
-from __future__ import annotations
-
 from functools import cache, partial
 
 from k8sedu import borg

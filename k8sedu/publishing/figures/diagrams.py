@@ -1,7 +1,5 @@
 """Diagrams of boxes and arrows for the manual: its terms, the architecture, and homework."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -2,8 +2,6 @@
 and out of a container.
 """
 
-from __future__ import annotations
-
 from functools import cache, partial
 
 from k8sedu import docker

@@ -1,7 +1,5 @@
 """Figures of etcd, drawn from the model's own runs, so they always show its current behavior."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cache, partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Figures of Kubernetes: the architecture, and the scheduler at work."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from k8sedu import kube

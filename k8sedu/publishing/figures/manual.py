@@ -1,7 +1,5 @@
 """Figures of the manual. Each shows the result of an example on its page."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The figure of the guide to protocols."""
 
-from __future__ import annotations
-
 from k8sedu import protocol
 from k8sedu.protocol.examples import lock
 from k8sedu.publishing.figures import Draw, add_svg_title

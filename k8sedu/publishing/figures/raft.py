@@ -6,8 +6,6 @@ stays text; matplotlib charts are only in English, because their letters become 
 Chinese font would depend on the machine.
 """
 
-from __future__ import annotations
-
 from functools import cache, partial
 
 from matplotlib.figure import Figure

@@ -6,8 +6,6 @@ code host, and below each other on a phone, so their labels stay legible on both
 numbered, because a reader would otherwise go across the columns.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial

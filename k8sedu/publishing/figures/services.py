@@ -2,8 +2,6 @@
 modes, all from the model.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from random import Random
 

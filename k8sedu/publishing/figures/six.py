@@ -1,7 +1,5 @@
 """The six pictures, each at the step that shows its result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu import borg, etcd, raft

@@ -1,7 +1,5 @@
 """Figures of Swarm, drawn from the model's own runs, so they always show its current behavior."""
 
-from __future__ import annotations
-
 from functools import cache, partial
 
 from k8sedu import swarm

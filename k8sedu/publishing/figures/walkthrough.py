@@ -1,7 +1,5 @@
 """The figure of docs/guides/walkthroughs.md, which shows the first example on that page."""
 
-from __future__ import annotations
-
 from k8sedu import Say, raft
 from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.export.formats import FORMATS, export_to_bytes

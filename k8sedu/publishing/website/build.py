@@ -19,8 +19,6 @@ With a shared `python.js` in the top folder, the labs of the site run in the rea
 Left out: a search function, because the contents fit on one screen.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace

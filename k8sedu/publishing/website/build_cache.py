@@ -9,8 +9,6 @@ Left out: which part of the package a lesson uses. After a change in the package
 built again.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping

@@ -7,8 +7,6 @@ immediate effect, even on a phone, and nothing has to be loaded.
 Left out: choosing which server to stop. The lab in the first lesson offers this choice.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Container
 from dataclasses import replace

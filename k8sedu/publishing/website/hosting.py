@@ -7,8 +7,6 @@ only if the address of the site is known.
 Left out: configuration files for web servers, because each server has its own format.
 """
 
-from __future__ import annotations
-
 import gzip
 from collections.abc import Iterable
 from html import escape

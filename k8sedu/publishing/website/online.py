@@ -12,8 +12,6 @@ Source: the addresses that Colab's and Binder's own pages create for a notebook.
 Left out: Chinese captions in Colab, where a notebook cannot find out which folder it comes from.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import tomllib

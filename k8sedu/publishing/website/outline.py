@@ -1,7 +1,5 @@
 """The outline of a site: which notebooks it has, and the paths of their pages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path, PurePath

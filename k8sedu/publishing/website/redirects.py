@@ -4,8 +4,6 @@ They are ordinary files, because a USB stick and most static hosts cannot send a
 keeps the part after `#`, which names a section or a slide.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container
 from html import escape
 

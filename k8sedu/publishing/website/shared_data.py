@@ -4,8 +4,6 @@ Each becomes a script that puts the data back into its page. The browser runs th
 reads the page, so the page's own scripts find the data as in a page that is built alone.
 """
 
-from __future__ import annotations
-
 import base64
 import gzip
 import re

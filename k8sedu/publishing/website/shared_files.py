@@ -13,8 +13,6 @@ Left out: the style sheet of lessons. It is only 7 kB long, and the text would a
 browser has loaded the file.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

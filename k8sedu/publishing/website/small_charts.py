@@ -4,8 +4,6 @@ A site has each chart in two languages and two themes. It shows them as images, 
 chart can refer to its parts.
 """
 
-from __future__ import annotations
-
 import re
 from functools import partial
 

@@ -4,8 +4,6 @@ An image cannot see which theme the reader has chosen on its page. So the page l
 twice, once with `#dark`, and the chart's style sheet reacts to that with `:target`.
 """
 
-from __future__ import annotations
-
 import re
 
 DARK = "dark"

@@ -16,8 +16,6 @@ Left out: names, several questions at once, and TLS. A show of hands does not ne
 Without names, a student who opens a private window gets a second vote.
 """
 
-from __future__ import annotations
-
 import hmac
 import json
 import secrets
@@ -253,7 +251,7 @@ class VotingHandler(Handler):
             return
         try:
             choice: Any = json.loads(body)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             choice = None
         is_counted = self.voting.vote(voter, choice)
         self.answer(200 if is_counted else 400, "application/json", json.dumps(is_counted))

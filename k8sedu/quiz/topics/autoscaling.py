@@ -3,8 +3,6 @@
 The scale-up always needs rounding and never reaches a rate limit, so the formula alone decides it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import count
 from math import ceil

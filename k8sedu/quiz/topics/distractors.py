@@ -1,7 +1,5 @@
 """Choose and word the wrong answers of a question so that they do not point to the right one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from random import Random
 

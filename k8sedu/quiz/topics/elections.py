@@ -10,8 +10,6 @@ a reply to it. The trap is the most tempting one, and is always offered.
 Source: raft.pdf §5.3, §5.4.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from itertools import accumulate, combinations
 from random import Random

@@ -3,8 +3,6 @@
 Exams are printed in grayscale, so a box has a dark outline, and its tint carries no information.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from k8sedu.quiz.model import FIGURE_WIDTH, Text

@@ -8,8 +8,6 @@ wrong choice follows from a misconception and comes with a reply. The trap is th
 one, and is always offered.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from itertools import accumulate

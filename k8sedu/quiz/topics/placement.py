@@ -4,8 +4,6 @@
 scores by hand.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 from itertools import accumulate, combinations

@@ -13,8 +13,6 @@
 Left out: memory, which would double the arithmetic and add no idea.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from random import Random
 from typing import NamedTuple

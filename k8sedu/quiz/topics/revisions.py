@@ -7,8 +7,6 @@ finds nothing, a put of the same value, a key that is deleted and created again,
 choices are misconceptions, each with a reply, or slips such as an off-by-one error.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 from random import Random

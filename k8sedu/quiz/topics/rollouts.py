@@ -3,8 +3,6 @@
 In every variant, rounding to the nearest number of Pods gets both limits wrong.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations, product
 from random import Random

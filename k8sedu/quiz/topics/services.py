@@ -9,8 +9,6 @@ The `plain` Pods match the selector exactly, `extra` has one more label, and `pa
 choices are misconceptions, each with a reply, or slips such as an off-by-one error.
 """
 
-from __future__ import annotations
-
 from fractions import Fraction
 from itertools import combinations
 from random import Random

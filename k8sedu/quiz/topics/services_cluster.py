@@ -4,8 +4,6 @@ Four Pods are ready endpoints, and one of them has a label that the selector doe
 Pod is not ready, and one matches half of the selector. The client's node has no ready endpoint.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from random import Random
 from typing import NamedTuple

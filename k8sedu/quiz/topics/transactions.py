@@ -10,8 +10,6 @@ writes, and at least one only reads. The store runs the very text that the stude
 A released seed must keep its variant, so the order of the random draws must not change.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations, product
 from random import Random

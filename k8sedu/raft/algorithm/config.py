@@ -7,8 +7,6 @@ Source: raft.pdf §5.2, §9.3 (150-300 ms, heartbeats at half the smallest timeo
 embed/config.go and etcd-io/raft Config (`ElectionTick`, `PreVote`, `CheckQuorum`).
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.corrections import Correction

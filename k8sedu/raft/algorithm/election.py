@@ -24,8 +24,6 @@ Source: raft.pdf §5.2, §5.4.1; thesis §9.6 (PreVote), §4.2.3 (votes against 
 etcd-io/raft raft.go (hup, campaign, Step); tikv/raft-rs raft.rs (priority).
 """
 
-from __future__ import annotations
-
 from k8sedu.raft.algorithm import replication
 from k8sedu.raft.algorithm.messages import Message
 from k8sedu.raft.algorithm.quorum import VoteResult, joint_vote_result

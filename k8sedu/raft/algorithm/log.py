@@ -12,8 +12,6 @@ Source: raft.pdf §5.3, §7; etcd-io/raft log.go (maybeAppend, findConflictByTer
 Left out: the split into stable storage and an unstable tail; `unstable_from` marks where it begins.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.errors import K8sEduError

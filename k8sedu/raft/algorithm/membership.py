@@ -13,8 +13,6 @@ Source: raft.pdf §6, thesis ch. 4; etcd-io/raft confchange/confchange.go and tr
 (error texts equal).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from functools import cache

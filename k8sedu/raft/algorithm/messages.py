@@ -14,8 +14,6 @@ Source: raft.pdf Figure 2 and Figure 13; etcd-io/raft raftpb/raft.proto and util
 (DescribeMessage).
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import Any, NamedTuple

@@ -19,8 +19,6 @@ Source: raft.pdf Figure 2; etcd-io/raft raft.go (Step) and rawnode.go.
 Left out: flow control by bytes.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Sequence
 from typing import Any

@@ -9,8 +9,6 @@ Source: raft.pdf Figure 2 (nextIndex, matchIndex); etcd-io/raft tracker/progress
 inflights.go.
 """
 
-from __future__ import annotations
-
 NEVER_CONFIRMED = -(1 << 62)
 """A time before all others."""
 

@@ -16,8 +16,6 @@ Source: raft.pdf §5.1 and §6; etcd-io/raft quorum/majority.go and quorum/joint
 tests/conformance/raft/quorum.json).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from enum import StrEnum
 

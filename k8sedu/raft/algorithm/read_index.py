@@ -13,8 +13,6 @@ Source: thesis §6.4, §6.4.1; etcd-io/raft read_only.go (ReadOnlySafe). etcd's 
 relies on CheckQuorum alone, whose interval is longer than a lease can be.
 """
 
-from __future__ import annotations
-
 from k8sedu.raft.algorithm.messages import Message
 from k8sedu.raft.algorithm.quorum import VoteResult, joint_committed_index, joint_vote_result
 from k8sedu.raft.algorithm.ready import Read

@@ -13,8 +13,6 @@ itself only when the write is complete (`Node.stored`).
 Source: etcd-io/raft node.go (Ready) and its README; thesis §10.2.1.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from k8sedu.raft.algorithm.messages import Entry, Message, Snapshot

@@ -11,8 +11,6 @@ Source: raft.pdf §5.3, §5.4.2, §7; etcd-io/raft raft.go (maybeSendAppend, han
 stepLeader).
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.raft.algorithm.membership import Change, Membership, MembershipError

@@ -7,8 +7,6 @@ the diagram and the code always agree.
 Source: raft.pdf Figure 4; thesis §9.6 (PreVote adds one role before candidate).
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.language import Words

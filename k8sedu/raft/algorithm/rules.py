@@ -8,8 +8,6 @@ lost or contradictory; without a *progress* rule, the group only stalls or waits
 Source: raft.pdf §5.1-§5.4, §8; thesis §3-§6 and its errata.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError

@@ -11,8 +11,6 @@ Source: raft.pdf Figure 2; etcd-io/raft raft.go (raft, reset, becomeFollower, be
 becomeLeader).
 """
 
-from __future__ import annotations
-
 import random
 from typing import Any, NamedTuple
 

@@ -10,8 +10,6 @@ Source: raft.pdf Figure 2 (persistent state); etcd-io/raft storage.go (MemorySto
 Left out: bytes, segments and torn writes; see `k8sedu.etcd.disk.wal`.
 """
 
-from __future__ import annotations
-
 from collections import deque
 
 from k8sedu.raft.algorithm.log import Log

@@ -12,8 +12,6 @@ Source: thesis §3.10 (transfer), §6.2 (stepping down); etcd-io/raft raft.go (M
 MsgTimeoutNow, MsgCheckQuorum).
 """
 
-from __future__ import annotations
-
 from k8sedu.raft.algorithm import election
 from k8sedu.raft.algorithm.messages import Message
 from k8sedu.raft.algorithm.quorum import VoteResult, joint_vote_result

@@ -20,8 +20,6 @@ nemesis for the kinds of faults.
 Left out: data corruption on disk, and servers that lie.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Sequence
 from random import Random
 from typing import Any, NamedTuple

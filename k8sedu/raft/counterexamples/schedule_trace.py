@@ -10,8 +10,6 @@ Source: the frame's fields are those of `frames`.
 Left out: heartbeat timers, whose next time is unknown in a schedule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 

@@ -16,8 +16,6 @@ Source: raft.pdf §5; the testing methods of QuickCheck and Jepsen.
 Left out: trying *all* schedules (model checking); see the TLA+ specification of Raft for that.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Executor

@@ -7,8 +7,6 @@ are numbered in the order in which they first act.
 Left out: reordering. Shorter schedules with a different order are not found.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from itertools import combinations

@@ -10,8 +10,6 @@ Left out: clients that give up. A request without an answer stays open forever, 
 difference to the check.
 """
 
-from __future__ import annotations
-
 from k8sedu.raft.drivers.state_machine import Command
 from k8sedu.trace.linearizability import Operation, is_linearizable
 

@@ -20,8 +20,6 @@ Left out: time (see `sim`). Messages on a cut link wait until it is restored, an
 arrive immediately.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from random import Random
 from typing import Any
@@ -263,7 +261,7 @@ class Group:
             return False
         try:
             return self._carry_out(node.id, operation(node), kind, detail)
-        except (NotLeaderError, MembershipError):
+        except NotLeaderError, MembershipError:
             return False
 
     # -- messages ----------------------------------------------------------------------------------

@@ -13,8 +13,6 @@ Left out: disks that take time (see `sim.server`), and disks that fail (see
 `etcd.etcdserver.group`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from random import Random
 from typing import Any, NamedTuple

@@ -11,8 +11,6 @@ needed. `tests/raft/drivers/test_lockstep.py` compares the results of both metho
 Source: as in `replication`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -7,8 +7,6 @@ example to shorten a counterexample; a sequential number would then refer to a d
 Left out: time. A schedule defines only the order of actions; `schedule_trace` adds times for films.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError

@@ -11,8 +11,6 @@ Source: raft.pdf §8; thesis §6.3.
 Left out: session expiry.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from functools import lru_cache

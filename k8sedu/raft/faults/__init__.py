@@ -14,8 +14,6 @@ To add a fault, declare it in one of these files; CONTRIBUTING.md has an example
 'at 1200 partition n1 n2 | n3 until 2000'
 """
 
-from __future__ import annotations
-
 from k8sedu.raft.faults import buttons, network, orders, servers, timers
 from k8sedu.raft.faults.reasons import REASONS
 from k8sedu.raft.faults.roles import GroupFaults

@@ -3,8 +3,6 @@
 Most are other words for a fault. The rest depend on the state of the group when their line runs.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING, cast
 

@@ -4,10 +4,8 @@ The world shows each event of a server to the judges in `world.awaited`. A judge
 of its line once the event has decided it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Protocol, TypeAlias
+from typing import TYPE_CHECKING, Protocol
 
 from k8sedu.sim.outcomes import no_effect, refuse, waiting
 from k8sedu.sim.script_runner import RunningLine, ScriptRunner
@@ -16,7 +14,7 @@ from k8sedu.trace.script import Outcome
 if TYPE_CHECKING:
     from k8sedu.raft.sim.server import Server
 
-Judge: TypeAlias = "Callable[[Server, str], Outcome | None]"
+type Judge = "Callable[[Server, str], Outcome | None]"
 """Gets a server and the kind of its event."""
 DECIDING_EVENTS = frozenset({"commit", "become_leader", "transfer_abandoned"})
 

@@ -1,7 +1,5 @@
 """Raft's own network faults. Those that all protocols share are in `k8sedu.sim.network_faults`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

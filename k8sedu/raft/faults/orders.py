@@ -1,7 +1,5 @@
 """Requests to a running group: commands, leadership transfers, membership changes, snapshots."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING

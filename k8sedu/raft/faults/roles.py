@@ -4,8 +4,6 @@ A role is looked up when its line runs. The script keeps the role, so a fork or 
 its own leader; the steps have the real names.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from typing import TYPE_CHECKING, Any

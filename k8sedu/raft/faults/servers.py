@@ -3,8 +3,6 @@
 These faults change the machine around a server, never the state of the server itself.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.language import Words

@@ -4,8 +4,6 @@ Only these faults change the state inside a server. With them, a lecturer choose
 starts an election.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.language import Words

@@ -12,8 +12,6 @@ and so are the quantiles that fall among these trials.
 Left out: confidence bands; `standard_error_ms` shows how much the mean varies by chance.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from typing import Any, NamedTuple

@@ -12,8 +12,6 @@ Left out: four curves of Figure 16, and the tails beyond the edge of the figures
 `1_failed_same` and `2_failed_diff`, only the median and the ninth decile are known.
 """
 
-from __future__ import annotations
-
 from k8sedu.raft.papers.curves import SHARES, Curve
 
 FIGURE_16 = ("150-150", "150-155", "150-200", "150-300", "12-24", "50-100")

@@ -11,8 +11,6 @@ Figure 8 does not include the empty entry of a new leader, so play it with
 Source: raft.pdf §5.3 Figure 7, §5.4.2 Figure 8.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@ that such a change can violate. Inactive servers cost nothing.
 Left out: the cause of a violation; `search` finds a short run that shows it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from functools import cache

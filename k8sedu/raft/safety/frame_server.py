@@ -7,8 +7,6 @@ comparing the two logs.
 Left out: timers, the contents of snapshots, and everything else that no check needs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

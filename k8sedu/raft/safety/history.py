@@ -14,8 +14,6 @@ Source: raft.pdf §5.2-§5.4 (the proofs' ghost variables: `elections` and `allL
 of thesis ch. 3, B.1).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple, Protocol

@@ -14,8 +14,6 @@ Left out: `linearizability` is a guarantee for clients, not for servers; it has 
 is in the table only so that you can select it by name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

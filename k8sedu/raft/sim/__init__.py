@@ -11,8 +11,6 @@
 The same seed and parameters give the same trace on every machine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from itertools import chain

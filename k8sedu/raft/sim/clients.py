@@ -12,8 +12,6 @@ linearizability check reads.
 Source: raft.pdf §8; thesis §6.2 (finding the leader).
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Run a world to its end: from time 0, or from a checkpoint near a fork. etcd uses this, too."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import partial

@@ -4,8 +4,6 @@ Nothing is simulated to get there, so the first frame of the run is exactly the 
 leader does not know yet which entries its followers have; it finds out with its first heartbeats.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any

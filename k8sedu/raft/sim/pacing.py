@@ -5,8 +5,6 @@ A rehearsal without frames finds these times, and the run stores them, so that i
 forked like any other.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NamedTuple
 

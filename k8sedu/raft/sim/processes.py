@@ -4,8 +4,6 @@ The rehearsal (`k8sedu.sim.rehearsal`) has the steps of the run, because in both
 microsecond run after its other events, in the order in which they were added.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

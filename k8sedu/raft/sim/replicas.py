@@ -13,8 +13,6 @@ Source: etcd-io/raft README ("Usage"), the order of saving, sending and applying
 Left out: slow disks, clock drift and membership changes; see `world`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from random import Random

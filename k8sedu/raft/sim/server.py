@@ -5,8 +5,6 @@ write then covers all of them. A crash discards the node and keeps the `Storage`
 ticks on its own clock, which may run fast or slow; only the simulation knows the true time.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from random import Random

@@ -8,8 +8,6 @@ Faults act after all other events of the same microsecond. So a run with one mor
 up to that moment, and a fork changes only the future.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 from typing import Any, NamedTuple, Protocol

@@ -15,8 +15,6 @@ Source: raft.pdf Figure 3, §5.4.1, §5.4.2.
 Left out: snapshots and membership changes; all given servers have always been the voters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import chain, groupby, pairwise
 from typing import NamedTuple

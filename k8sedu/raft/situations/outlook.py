@@ -10,8 +10,6 @@ Source: raft.pdf §5.4.1 (the election restriction), §5.4.2 (entries from previ
 Left out: messages that are still in flight, and lost disks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache
 from itertools import product

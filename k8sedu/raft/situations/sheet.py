@@ -11,8 +11,6 @@ or a fault (`at 20 timeout S5`). A row of indexes, and the header and the rules 
 skipped. Whatever else a line contains is an error: a silently misread log would give wrong answers.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterator, Sequence

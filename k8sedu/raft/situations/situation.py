@@ -7,8 +7,6 @@ A situation is a value. `raft.views.situation_figure` draws it, and `raft.simula
 Reading order: `sheet` (the text), `given` (can it exist?), `outlook` (the answers).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property

@@ -13,8 +13,6 @@ simulation.
 Read `captions` first: explaining each step is the hardest part, and the rest is drawing.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

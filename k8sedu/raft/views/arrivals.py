@@ -4,8 +4,6 @@ The frame before a step does not always hold that message. It may have waited fo
 receiver since an earlier step, or may have been sent and delivered without any step in between.
 """
 
-from __future__ import annotations
-
 from k8sedu.raft.frames import MessageFrame, frame_of
 from k8sedu.trace import Step, Trace
 

@@ -1,7 +1,5 @@
 """One moment of a Raft group or an etcd cluster as a networkx graph of its servers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations
 from typing import Any

@@ -5,8 +5,6 @@ needs. The rest is in the frames: the message that has just arrived, the log bef
 every step of every saved trace can have a caption.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from functools import lru_cache, wraps
 from itertools import pairwise

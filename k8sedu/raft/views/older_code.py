@@ -3,8 +3,6 @@
 Only older programs use them, through the table in `k8sedu/loading/older_paths.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The source of a film: its scenario as text, so that viewers can repeat the run."""
 
-from __future__ import annotations
-
 from k8sedu.raft.parameters import Parameters
 from k8sedu.raft.scenario_settings import write_settings
 from k8sedu.trace import Frozen, Trace

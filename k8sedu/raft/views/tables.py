@@ -9,8 +9,6 @@ as 3.0.
 Left out: styling, which would get lost when you filter a DataFrame.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

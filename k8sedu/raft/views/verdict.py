@@ -2,8 +2,6 @@
 below it the call that went wrong.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from html import escape
 from typing import Protocol

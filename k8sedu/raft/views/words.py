@@ -4,8 +4,6 @@ Chinese texts use the words of the lessons (任期, 领导者, 日志). Only the
 RequestVote, stay in English.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable

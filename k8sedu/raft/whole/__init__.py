@@ -10,8 +10,6 @@ Read in this order:
 5. `verdict`: `check_server`, and its result; `views` shows it in a notebook
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

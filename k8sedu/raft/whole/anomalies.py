@@ -1,7 +1,5 @@
 """Convert the clients' history for the linearizability checker, and describe what it finds."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from k8sedu.language import Words, join_with_commas, say

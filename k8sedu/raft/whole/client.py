@@ -1,14 +1,12 @@
 """The clients of a Raft group. They are part of the task, and you do not change them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.protocol.node import Node
 
-Request: TypeAlias = tuple[str, str, int]
+type Request = tuple[str, str, int]
 """A key, a verb and a value, such as `("x", "+=", 1)` or `("x", "?", 0)`."""
 
 RETRY_MS = 100

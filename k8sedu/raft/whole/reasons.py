@@ -4,8 +4,6 @@ An early invariant stops a run before any client is harmed, so the run alone doe
 damage. Its reason says what would follow.
 """
 
-from __future__ import annotations
-
 from k8sedu.language import Words, say
 from k8sedu.protocol.counterexample import Counterexample
 from k8sedu.protocol.guard import run_guarded

@@ -21,8 +21,6 @@ A log is a tuple of (term, command). A *position* counts from 0, and an index fr
 Source: Ongaro and Ousterhout 2014, Figure 3, and sections 5.2 to 5.4 and 8.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from itertools import groupby
 from typing import Any, NamedTuple

@@ -7,8 +7,6 @@ events, too, so a script cannot accuse a correct server.
 Source: Ongaro and Ousterhout 2014, step 5 of AppendEntries in Figure 2.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial

@@ -4,8 +4,6 @@
 ['election', 'replication', 'persistence', 'store']
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial

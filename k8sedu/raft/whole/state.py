@@ -15,20 +15,18 @@ State(current_term=0, role='follower', voted_for=None, log=((1, "'x'"),), commit
 match_index={})
 """
 
-from __future__ import annotations
-
 import reprlib
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from enum import Enum
 from functools import lru_cache
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.language import Words, say
 from k8sedu.protocol.data import pack, unpack
 from k8sedu.protocol.errors import CodeError
 
-Log: TypeAlias = tuple[tuple[int, str], ...]
+type Log = tuple[tuple[int, str], ...]
 """The term of each entry and the text of its command, without a placeholder."""
 
 MEANINGS = {

@@ -9,8 +9,6 @@ Such timeouts are called *unkind*. They occur in the *calm phase*, the last even
 the faults stop and the group must make progress.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, partial

@@ -1,7 +1,5 @@
 """Show the result of `check_server` in a notebook."""
 
-from __future__ import annotations
-
 from k8sedu.language import Words
 from k8sedu.stage.widgets.player import Player, show_html
 from k8sedu.stage.widgets.sentence import format_inline_code

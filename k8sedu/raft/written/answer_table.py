@@ -11,8 +11,6 @@ small values, so an answer says only how the log changes, and equal answers are 
 {False}
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 
@@ -101,7 +99,7 @@ def read(table: Any, kind: type) -> list[tuple[Situation, Decision]]:
         error = CodeError(Words(*map(str, table["error"])))
         state, request = all_situations[table["situation"]]
         error.call = FailedCall(state, request, None)
-    except (LookupError, TypeError, ValueError, AttributeError):
+    except LookupError, TypeError, ValueError, AttributeError:
         error = CodeError(NO_TABLE)
     raise error
 

@@ -9,8 +9,6 @@ same runs can be repeated without the function. Homework is graded in this way.
 Left out: an endless loop inside one of Python's own functions, such as `sum(itertools.count())`.
 """
 
-from __future__ import annotations
-
 import linecache
 import sys
 from collections.abc import Callable, Iterator

@@ -12,8 +12,6 @@ Left out: a run for a mistake that only stops progress, such as refusing too muc
 violates no guarantee, so the result has only the call that went wrong.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import partial

@@ -14,8 +14,6 @@ log             []     []
 commit_index    0      0
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from k8sedu.language import Words
@@ -73,7 +71,7 @@ class FailedCall(NamedTuple):
     def __str__(self) -> str:
         table = (self.columns, *self.rows)
         widths = [max(map(_measure_width, column)) for column in zip(*table, strict=True)]
-        lines = ("  ".join(map(_pad_cell, row, widths)).rstrip() for row in table)
+        lines = ("  ".join(map(_pad_cell, row, widths, strict=False)).rstrip() for row in table)
         arguments = (f"  {name + ':':8} {fields}" for name, fields in self.arguments)
         return "\n".join((self.head, *arguments, "", *lines, self.legend)).rstrip()
 

@@ -7,8 +7,6 @@ that commitIndex only increases. Both readings count as correct; the model keeps
 Source: raft.pdf Figure 2, "Receiver implementation" of both RPCs.
 """
 
-from __future__ import annotations
-
 from k8sedu.language import Words
 from k8sedu.raft.written.server import (
     AppendRequest,

@@ -6,8 +6,6 @@ unlike etcd, a heartbeat is an AppendEntries without entries, so it is the stude
 answers it.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.raft.algorithm.log import Log

@@ -5,8 +5,6 @@ of terms. Functions that were written for it keep working.
 [0, 1]
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NoReturn
 
@@ -49,7 +47,7 @@ def reads_dicts(function: Callable[[Any, Any], Any]) -> bool:
         function(_Probe(), _Probe())
     except _KeyUsedError:
         return True
-    except (Exception, SystemExit):
+    except Exception, SystemExit:
         return False
     return False
 

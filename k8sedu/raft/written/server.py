@@ -5,8 +5,6 @@
 Source: raft.pdf Figure 2.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

@@ -14,8 +14,6 @@ VoteRequest(term=1, candidate_id='n1', last_log_index=0, last_log_term=0)
 Left out: a request with a higher term, because the server enters that term before the call.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache, partial
 from itertools import combinations_with_replacement, product

@@ -1,7 +1,5 @@
 """Find out what is wrong with a line, by letting the lab try lines that are like it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 from itertools import chain, islice

@@ -1,7 +1,5 @@
 """What is wrong with a typed line, as a value, and its sentence in both languages."""
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import NamedTuple
 

@@ -1,17 +1,15 @@
 """The small changes that may turn a wrong command into a right one, the likeliest first."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence, Set
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 from unicodedata import normalize
 
 from k8sedu.sim.grammar import has_time
 from k8sedu.sim.wrong_lines.mistakes import Problem
 from k8sedu.sim.wrong_lines.samples import Line, Repertoire, measure_likeness, sort_by_likeness
 
-Command: TypeAlias = tuple[str, ...]
+type Command = tuple[str, ...]
 
 MAX_WORDS = 24
 """A longer command is not a slip of the hand, and has too many versions to try."""

@@ -1,7 +1,5 @@
 """The lines of a lab with real names and numbers, as material for suggestions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher

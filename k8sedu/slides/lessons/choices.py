@@ -1,7 +1,5 @@
 """Lay out the possible answers to a question, so that the next click marks the right one."""
 
-from __future__ import annotations
-
 import re
 from string import ascii_uppercase
 

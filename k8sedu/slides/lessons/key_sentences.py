@@ -4,8 +4,6 @@ A lesson sets each new term, question and finding in bold, so those sentences ar
 A list is an exhibit, like a table: a slide shows all its items or none.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import pairwise

@@ -4,8 +4,6 @@ Questions, answers and tasks become outputs whose metadata has their Markdown, s
 typesets them like any other text.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Mapping

@@ -12,8 +12,6 @@ is the bold conclusion of an answer. A *still* is the last picture of an animati
 *walkthrough* is an animation that brings its own sentences.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

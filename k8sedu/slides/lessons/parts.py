@@ -1,13 +1,11 @@
 """Read a lesson that has run as a sequence of texts, pictures, questions and tasks."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from html import unescape
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.course.source import Section, Source
 from k8sedu.course.steps.forms import substitute_values
@@ -16,7 +14,7 @@ from k8sedu.markup import formulas
 from k8sedu.markup.notebook import HIDDEN_INPUT, HIDDEN_OUTPUT, LEFT_OUT, Cell, Notebook
 from k8sedu.web.pages.outputs import CARD, FOLD, render_draft_outputs
 
-Output: TypeAlias = Mapping[str, Any]
+type Output = Mapping[str, Any]
 ONE_TEXT = re.compile(r"""\w+ \+?= (("{3}|'{3}|")(?:(?!\2).)*\2)""", re.DOTALL)
 """The assignment of one string, such as `manifest = "kind: Pod"`; group 1 is the literal."""
 POSES_TEXT = re.compile(r"lessons\.(?:ask|task)\(\s*TEXT\s*[,)]")

@@ -4,8 +4,6 @@ An animation (`film`) comes with a *still*, a picture of its last step. `film.le
 version for slides, if it has one. An `Explorer` is a lab.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

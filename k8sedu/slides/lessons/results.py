@@ -1,7 +1,5 @@
 """Show what the solution of a code task produces."""
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

@@ -1,11 +1,9 @@
 """Run a notebook or a lesson's source for a deck."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.course import lesson_cells, source
 from k8sedu.course.steps.markup import parts
@@ -23,7 +21,7 @@ LECTURER_SETUP_CODE = (
 RUN_TAGS = {"raises-exception", "skip-execution"}
 """The tags that change how a cell runs."""
 
-Runs: TypeAlias = dict[Path, tuple[object, Sequence[Cell]]]
+type Runs = dict[Path, tuple[object, Sequence[Cell]]]
 """A notebook → all that its last run depended on, and its code cells with their outputs."""
 
 

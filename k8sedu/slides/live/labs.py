@@ -4,8 +4,6 @@ The build opens each lab once, in the way in which the deck will. A slide is liv
 has the digest of the slide's run. Otherwise, the slide keeps its animation, and a remark says why.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import re

@@ -4,8 +4,6 @@ An animation has a run, and a lab has a recipe. A puzzle, and a lab with the aut
 have only the notebook's code, of which a page runs the necessary lines.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 from collections.abc import Sequence

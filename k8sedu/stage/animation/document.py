@@ -8,14 +8,12 @@ Left out: sound, and several films in one document. To show films side by side, 
 `k8sedu.stage.widgets.clocks`.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import pairwise
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.gc_pauses import pause_gc
@@ -56,9 +54,9 @@ class Frame(NamedTuple):
     """Whether the answer to a slide's question begins here."""
 
 
-Redraw: TypeAlias = Callable[[Staging, int], Frame]
+type Redraw = Callable[[Staging, int], Frame]
 """Draws the step with a number again, for a walkthrough."""
-Arrange: TypeAlias = "Callable[[frozenset[str], frozenset[str]], Document]"
+type Arrange = "Callable[[frozenset[str], frozenset[str]], Document]"
 """Lays a film out again, given its visible parts, and those of them that a user has named."""
 
 
@@ -201,7 +199,7 @@ class Prompt(NamedTuple):
     failed: bool = False
 
 
-Control: TypeAlias = Slider | Range | Choice | Toggle | Button | TextBox | Editor | Prompt
+type Control = Slider | Range | Choice | Toggle | Button | TextBox | Editor | Prompt
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -8,8 +8,6 @@ The short version is `film.lecture`. The *scrubber* is the player's seek bar, an
 `is_key` is one at which the player pauses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

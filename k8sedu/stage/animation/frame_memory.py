@@ -1,7 +1,5 @@
 """Keep the frames of a long film from exhausting the memory."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar

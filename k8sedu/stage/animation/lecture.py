@@ -11,8 +11,6 @@ text on it. `name` is the ID of a shape.
 Left out: layout. Each system places its own parts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise

@@ -6,8 +6,6 @@ The matching rule is the largest element. Swarm and kube-proxy share this pictur
 Left out: chains, tables and hooks, which the detailed films show.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Decide whether a film is long, and choose the steps with which it then appears in a notebook."""
 
-from __future__ import annotations
-
 from k8sedu.stage.animation.document import Document, FramesOnDemand
 
 

@@ -1,7 +1,5 @@
 """Join single frames of different animations into one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import fields, replace
 from typing import Any, NamedTuple

@@ -18,8 +18,6 @@ a maximum.
 Left out: a setting for the reading speed; use the speed of the player.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Show only some parts of an animation, enlarged to fill its paper."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property, partial

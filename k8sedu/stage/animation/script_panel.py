@@ -1,7 +1,5 @@
 """What a lab on a simulation shows beside its picture, and how its time passes."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.language import Words

@@ -6,8 +6,6 @@ size. Pictures without that form stand below each other.
 Left out: the cards beside older pictures, and the bands of the scrubber.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence

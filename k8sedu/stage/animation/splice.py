@@ -5,8 +5,6 @@ The past of a run does not change when the reader acts. So a lab draws the film 
 already sent. An action then costs the same, however long the reader has played.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -10,17 +10,15 @@ A view only says what each moment is. The chosen steps are its slides, the pause
 Here, a *line* is a command in the user's script, and a `number` is a position in the sorted points.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.animation.lecture import MAX_LECTURE_STEPS, shorten_to_bold_part
 
-Role: TypeAlias = Literal["opening", "line", "leader", "outcome", "detail", "ending"]
+type Role = Literal["opening", "line", "leader", "outcome", "detail", "ending"]
 
 FEWEST_REPEATS = 3
 LONGEST_CYCLE = 4

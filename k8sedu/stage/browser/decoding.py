@@ -7,8 +7,6 @@ Left out: what a still picture does not need, such as controls, menus, the legen
 phones.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

@@ -4,8 +4,6 @@ The player sorts the shapes of a group by layer, and then by this order. So it m
 *siblings*: shapes with the same group and the same layer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import compress, count
 from operator import attrgetter, not_

@@ -7,8 +7,6 @@ would stay hidden where scripts are enabled but removed or blocked.
 Left out: resizing the iframe to the animation, which needs a script in the page around it.
 """
 
-from __future__ import annotations
-
 import base64
 import gzip
 import json

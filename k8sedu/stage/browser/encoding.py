@@ -12,14 +12,12 @@ s (new and changed shapes), x (removed shapes), r (reset), and those of
 `Encoder.encode_surroundings`. `decoding` reverses the encoding in Python.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import MISSING, fields, replace
 from functools import cache, lru_cache
 from itertools import compress, count, filterfalse
 from operator import attrgetter, is_not
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import Words, language
@@ -49,7 +47,7 @@ from k8sedu.stage.scenes.shapes import (
 from k8sedu.stage.scenes.theme import canonical
 
 VERSION = 1
-Json: TypeAlias = Any
+type Json = Any
 
 KINDS: dict[type[Shape], str] = {
     Circle: "circle",
@@ -62,7 +60,7 @@ KINDS: dict[type[Shape], str] = {
     Token: "token",
     Group: "group",
 }
-Placed: TypeAlias = dict[str, tuple[Shape, dict[str, Json]]]
+type Placed = dict[str, tuple[Shape, dict[str, Json]]]
 """Shapes by id, each with the fields that place it: `{"parent": 7}`, `{"card": True}` or `{}`."""
 TYPES = {name: kind for kind, name in KINDS.items()}
 PLACEMENT_FIELDS = ("kind", "parent", "card", "layer")
@@ -420,7 +418,7 @@ class Encoder:
         values = read(shape)
         encoded: dict[str, Json] = {"kind": kind}
         # Most fields hold the default object itself, and `compress` skips them quickly.
-        for index in compress(count(), map(is_not, values, default_values)):
+        for index in compress(count(), map(is_not, values, default_values, strict=False)):
             value = values[index]
             if value == default_values[index]:
                 continue

@@ -8,8 +8,6 @@ for a browser that has missed them, so an extension compresses them; see `unpack
 Left out: patches of the film for slides, which has only about ten steps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import takewhile
@@ -122,7 +120,7 @@ def _splice_rows(rows: Sequence[Json], kept_count: int, new_rows: list[Json]) ->
 
 def _count_shared_lines(old: Sequence[ListedLine], new: Sequence[ListedLine]) -> int:
     """Return how many lines at the beginning of a script have not changed."""
-    return sum(takewhile(bool, map(eq, old, new)))
+    return sum(takewhile(bool, map(eq, old, new, strict=False)))
 
 
 def _compute_tail_stops(

@@ -2,8 +2,6 @@
 server's compression does not find repeats of this size.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import count
 

@@ -8,8 +8,6 @@ come from `theme`, so they are the same in Python and JavaScript.
 Left out: a bundler. Joining takes twenty lines and does not need Node.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable

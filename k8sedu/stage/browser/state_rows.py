@@ -6,15 +6,12 @@ to its place in the frame before. That is nearly always 0, so it costs almost no
 Left out: the parts of rows and facts, because a film is masked before it is encoded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
-from typing import TypeAlias
 
 from k8sedu.language import Words
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 
-EncodedRow: TypeAlias = int | list[str | int]
+type EncodedRow = int | list[str | int]
 
 
 def encode_rows(

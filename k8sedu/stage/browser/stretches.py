@@ -5,8 +5,6 @@ The key steps are an ordinary encoded film, which a saved notebook plays. The wi
 steps. The kernel keeps nothing of a stretch, so watching a long film does not fill its memory.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.host.gc_pauses import pause_gc

@@ -12,8 +12,6 @@ Read in this order:
 - `png`, `svg`, `gif`, `mp4`, `pdf`, `powerpoint`, `embed` (HTML): writers
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -4,8 +4,6 @@ The renderer is called directly. An artist for each mark, as `stage.figure` crea
 ten times as long, and a video has thousands of pictures.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any
 

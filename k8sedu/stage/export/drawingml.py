@@ -13,8 +13,6 @@ elements that are not in the order of that schema.
 Left out: formulas (OMML), which only PowerPoint shows.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace

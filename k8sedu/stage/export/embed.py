@@ -1,7 +1,5 @@
 """An animation, or some of its steps, as one HTML page with the player."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.stage.browser.embedding import page_of, page_part

@@ -1,7 +1,5 @@
 """The formats of an export, by suffix. A file always has the format that its name says."""
 
-from __future__ import annotations
-
 import os
 from importlib import import_module
 from pathlib import Path

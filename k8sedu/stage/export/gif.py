@@ -5,8 +5,6 @@ and each picture stores only what has changed. Pillow's own `save_all` keeps all
 and its file is more than three times as large.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any

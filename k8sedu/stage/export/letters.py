@@ -3,8 +3,6 @@
 A letter that no installed font has would stay a box on every machine, so the export is refused.
 """
 
-from __future__ import annotations
-
 import unicodedata
 from functools import lru_cache
 from typing import Literal, NamedTuple

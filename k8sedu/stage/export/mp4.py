@@ -5,8 +5,6 @@ The encoder comes with the package `av`. Its wheels contain x264, which is under
 an optional extra.
 """
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 from typing import Any

@@ -6,8 +6,6 @@ named after its mark. The shapes are not grouped, so that each one can be select
 Source: ECMA-376, part 1, section 20.1.9 (geometry) and 20.1.8 (fills and lines).
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import NamedTuple
 

@@ -1,12 +1,10 @@
 """The options of an export, which mean the same in every format."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from numbers import Integral
-from typing import Any, TypeAlias, TypedDict
+from typing import Any, TypedDict
 
 from k8sedu import limits
 from k8sedu.errors import K8sEduError
@@ -14,7 +12,7 @@ from k8sedu.language import Words, check_language_code
 from k8sedu.stage.scenes.theme import Theme
 
 MIN_WIDTH_PX = 100
-Steps: TypeAlias = tuple[int, int] | range | set[int] | str
+type Steps = tuple[int, int] | range | set[int] | str
 
 
 class ExportError(K8sEduError, ValueError):

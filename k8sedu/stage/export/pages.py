@@ -11,8 +11,6 @@ A *mark* is a drawing primitive, such as a circle or a text, with its final posi
 id of a mark that is not part of the scene, such as the paper or the title, starts with `#`.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from dataclasses import replace

@@ -5,8 +5,6 @@ All pages have the size of the picture, so Beamer can show them as overlays of o
 Left out: several steps on one sheet, which every print dialog offers.
 """
 
-from __future__ import annotations
-
 import io
 
 import matplotlib as mpl

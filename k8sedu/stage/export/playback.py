@@ -7,13 +7,11 @@ changes glides to its new place, a new one fades in, and one that leaves fades o
 Left out: the player's gray spotlight, and gradual changes of color.
 """
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_right
 from collections.abc import Collection, Hashable, Iterable, Iterator
 from itertools import accumulate, groupby
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from k8sedu import limits
 from k8sedu.host.progress import counting
@@ -21,8 +19,6 @@ from k8sedu.stage.animation.pacing import SHORT_FILM, Stop, reading_ms
 from k8sedu.stage.export.pages import Pages
 from k8sedu.stage.rendering.marks import Mark
 from k8sedu.stage.scenes.zoom import Zoom
-
-Key = TypeVar("Key", bound=Hashable)
 
 GLIDE_MS = 280
 """How long a shape glides. In a short animation, it takes twice as long."""
@@ -230,7 +226,7 @@ def _ease_out(share: float) -> float:
     return 1 - (1 - min(share, 1)) ** 3
 
 
-def merge_orders(order: Collection[Key], other: Iterable[Key]) -> list[Key]:
+def merge_orders[Key: Hashable](order: Collection[Key], other: Iterable[Key]) -> list[Key]:
     """Return the keys of `order`, and each further key of `other` right after its predecessor.
 
     >>> merge_orders(["a", "b"], ["x", "a", "y", "b"])

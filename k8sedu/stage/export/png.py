@@ -1,7 +1,5 @@
 """One step as a PNG."""
 
-from __future__ import annotations
-
 import io
 
 from PIL.PngImagePlugin import PngInfo

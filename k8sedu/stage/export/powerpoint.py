@@ -7,8 +7,6 @@ Left out: motion within a step, such as a message that arrives before the next o
 show it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

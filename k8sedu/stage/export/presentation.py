@@ -5,14 +5,12 @@ python-pptx writes the package. It has no transitions, so their XML is added her
 Source: ECMA-376, part 1, section 19.3; [MS-PPTX] for the transition Morph.
 """
 
-from __future__ import annotations
-
 import io
 import zlib
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import count
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from k8sedu.stage.export import drawingml, native_shapes
 from k8sedu.stage.export.drawingml import XML_NAMESPACES, Box, Table, TextBox, writable
@@ -33,7 +31,7 @@ MORPH = (
     f"<mc:Fallback>{FADE}</mc:Fallback></mc:AlternateContent>"
 )
 
-Transition: TypeAlias = Literal["none", "fade", "morph"]
+type Transition = Literal["none", "fade", "morph"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,7 +54,7 @@ class Group:
     alt: str
 
 
-Item: TypeAlias = TextBox | Table | Picture | SlideMark | Group
+type Item = TextBox | Table | Picture | SlideMark | Group
 
 
 @dataclass(frozen=True, slots=True)

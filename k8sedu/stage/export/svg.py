@@ -7,8 +7,6 @@ Time is counted in *ticks*. A *shot* is a picture that lasts some ticks, and con
 the drawing primitives. A *track* follows one mark through the shots, and becomes one SVG element.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from html import escape

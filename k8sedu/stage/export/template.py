@@ -8,8 +8,6 @@ Source: ECMA-376, part 1, section 19.3.1.36 (placeholders) and 19.7.15 (types of
 Left out: the template's own slides, which are removed.
 """
 
-from __future__ import annotations
-
 import re
 import zipfile
 import zlib

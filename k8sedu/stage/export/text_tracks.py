@@ -6,8 +6,6 @@ as the copy of an empty one. Its samples are only a length and a text.
 Source: the format `tx3g` (3GPP Timed Text), which FFmpeg calls `mov_text`.
 """
 
-from __future__ import annotations
-
 import io
 import struct
 from collections.abc import Iterator

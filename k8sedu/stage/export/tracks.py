@@ -5,8 +5,6 @@ stacking order. So a mark continues on a new track when its style changes, or wh
 a mark that was above it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field

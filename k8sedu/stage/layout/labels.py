@@ -4,8 +4,6 @@ Only the other names tell which part of a name matters. So `label_names` gets al
 removes what they share, and never gives two of them the same label.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache

@@ -6,8 +6,6 @@ coordinates. The id of a line starts with the id of the box: `node/n1` has the l
 Left out: moving boxes. Put the box into a moving `Group` instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

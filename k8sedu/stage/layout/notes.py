@@ -7,8 +7,6 @@ that has no room anywhere is left out; one that must not be goes into the strip 
 Left out: moving a label that has been placed. A later one gives way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 

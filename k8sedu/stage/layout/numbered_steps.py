@@ -2,8 +2,6 @@
 ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from k8sedu.language import Words

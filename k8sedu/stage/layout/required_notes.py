@@ -5,8 +5,6 @@ at its time if it fits. Otherwise, the strip becomes a list: with times, then wi
 and finally with each topic once, however many rows that takes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from operator import attrgetter
 from typing import NamedTuple

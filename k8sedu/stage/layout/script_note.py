@@ -1,7 +1,5 @@
 """The faults of a script as a note below a picture that has no time axis to mark them on."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import zip_longest
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The room that the player has for a headline and a caption, and names that are fitted to it."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from k8sedu.language import Words

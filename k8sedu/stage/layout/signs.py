@@ -2,8 +2,6 @@
 and a thread (a thick arrow with round corners).
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """What is said about a moment, as separate sentences, so that each view can take as many as fit."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.language import Words, say, sentences

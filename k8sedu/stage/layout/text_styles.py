@@ -8,8 +8,6 @@ name ends in `_right`, the text ends there. For centered text, use `Label` itsel
 ('start', 'muted', 14)
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from k8sedu.stage.scenes.shapes import Label

@@ -1,7 +1,5 @@
 """What a chart says to a reader who cannot see it."""
 
-from __future__ import annotations
-
 from weakref import WeakKeyDictionary
 
 from matplotlib.axes import Axes

@@ -6,8 +6,6 @@ and a color changes only if it would disappear on the paper.
 Left out: filling the dots and stars of a hatch, which are drawn as outlines.
 """
 
-from __future__ import annotations
-
 import math
 from functools import lru_cache
 from itertools import pairwise

@@ -14,8 +14,6 @@ matplotlib's defaults: what you have set with `plt.style` or `plt.rcParams` take
 Left out: interactive charts; use a film instead.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import warnings

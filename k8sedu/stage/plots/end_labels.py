@@ -1,7 +1,5 @@
 """Labels at the ends of curves, which move apart so that none covers another."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from matplotlib.artist import Artist

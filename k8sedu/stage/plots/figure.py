@@ -7,8 +7,6 @@ Letters and lines grow with the Axes, because a drawing has placed its labels fo
 Left out: the card beside the stage, and the tails of messages.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from matplotlib import patheffects

@@ -1,7 +1,5 @@
 """Put the titles and the rows of a figure's charts into its outputs and files."""
 
-from __future__ import annotations
-
 import re
 
 from matplotlib.figure import Figure

@@ -12,11 +12,9 @@ as a fault there.
 Left out: faults that had no effect, such as the crash of a machine that was already down.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Literal, NamedTuple, TypeAlias, cast
+from typing import Literal, NamedTuple, cast
 
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
@@ -36,8 +34,8 @@ from k8sedu.stage.scenes.text_metrics import fit, text_width, wrap
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.trace import Step
 
-IncidentCategory: TypeAlias = Literal["fault", "repair", "leader", "command"]
-Kind: TypeAlias = tuple[IncidentCategory, Words]
+type IncidentCategory = Literal["fault", "repair", "leader", "command"]
+type Kind = tuple[IncidentCategory, Words]
 """What a kind of step is, and its label with `{}` for the actor."""
 ROLES = {"fault": "vermillion", "repair": "green", "leader": "blue", "command": "grey"}
 """The color of each category, by its name in the theme."""

@@ -1,7 +1,5 @@
 """A legend below a chart, in as many columns as fit. A wider one would squeeze the plot."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import numpy as np

@@ -3,8 +3,6 @@
 After `run.plot()`, x is in seconds, and `set_title` replaces the headline.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext, suppress

@@ -4,8 +4,6 @@ A chart shows a user's keys, values and names, and has no formulas of its own. W
 the finished chart follows matplotlib's rules, so `ax.set_xlabel("$x^2$")` is still a formula.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar

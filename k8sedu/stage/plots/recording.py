@@ -6,8 +6,6 @@ hatches, and `chart_styles` adds the colors for the other theme.
 Left out: images.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack
 from dataclasses import replace

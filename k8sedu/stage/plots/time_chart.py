@@ -7,8 +7,6 @@ keep their size in a small subplot.
 Left out: a y scale. The rows differ in their units, so y runs from 0 to 1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal, NamedTuple, Protocol
 

@@ -1,7 +1,5 @@
 """The alternative text of a picture: its title, its caption and its state, as one paragraph."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from html import escape, unescape

@@ -1,7 +1,5 @@
 """The card beside the stage as marks: its frame, its own shapes, and the details of one shape."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

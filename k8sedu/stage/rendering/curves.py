@@ -1,15 +1,12 @@
 """Outlines in SVG path syntax as lines and Bézier curves, which every graphics format has."""
 
-from __future__ import annotations
-
 from functools import lru_cache
-from typing import TypeAlias
 
 from fontTools.pens.recordingPen import RecordingPen
 from fontTools.svgLib.path import parse_path
 from matplotlib.path import Path
 
-Segment: TypeAlias = tuple[str, tuple[tuple[float, float], ...]]
+type Segment = tuple[str, tuple[tuple[float, float], ...]]
 """A key of `CODES`, and its points."""
 
 CODES = {

@@ -7,8 +7,6 @@ dark color of the same role. White letters on a colored shape have no role and s
 Left out: bitmap images (PNG). They stay unchanged, on a light card.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 

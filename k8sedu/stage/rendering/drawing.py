@@ -4,8 +4,6 @@ Groups and tokens stay groups, so that you can move them in an editor. Numbers a
 decimals, so that the same scene gives the same bytes on every machine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from html import escape
 

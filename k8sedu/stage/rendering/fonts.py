@@ -8,8 +8,6 @@ Left out: drawing color emoji. Their fonts have no outlines, so they count only 
 browser or PowerPoint draws.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 import sys

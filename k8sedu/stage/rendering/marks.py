@@ -8,12 +8,10 @@ the two.
 A mark keeps the id of its shape, so a format that animates can follow it from step to step.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Container, Iterator
 from html import escape
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.stage.scenes.emphasis import split_spans
 from k8sedu.stage.scenes.icons import outline
@@ -35,7 +33,7 @@ from k8sedu.stage.scenes.shapes import (
 from k8sedu.stage.scenes.theme import Theme, colour, readable_on
 from k8sedu.stage.scenes.zoom import LEFT_OF_ANCHOR, Zoom
 
-Kind: TypeAlias = Literal["circle", "rect", "line", "arc", "path", "icon", "text"]
+type Kind = Literal["circle", "rect", "line", "arc", "path", "icon", "text"]
 
 ICON_BOX = 16
 ICON_STROKE = 1.8

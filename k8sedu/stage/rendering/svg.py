@@ -4,8 +4,6 @@ The output is deterministic: the same scene gives the same bytes on every machin
 changed figures. `drawing` draws the shapes, and `export` writes other formats.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from html import escape

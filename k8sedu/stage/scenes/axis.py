@@ -10,8 +10,6 @@ goes into the layer `NOTES` and appears at its own time, with `opacity=since(tim
 Left out: the choice of windows. Each subject knows which events belong together.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import count
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """A rectangle on the stage for several shapes."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

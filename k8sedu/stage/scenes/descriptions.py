@@ -6,9 +6,7 @@ stands with its owner. They are what a screen reader gets, and the alternative t
 Left out: what happens in the step, which the caption says.
 """
 
-from __future__ import annotations
-
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.language import Words, as_bilingual, join_with_commas
 
@@ -45,7 +43,7 @@ class StateRow(NamedTuple):
         return join_with_commas([self.subject, facts], COLON)
 
 
-Description: TypeAlias = tuple[StateRow, ...]
+type Description = tuple[StateRow, ...]
 
 
 def mask_description(description: Description, visible: frozenset[str]) -> Description:

@@ -5,8 +5,6 @@ two are invisible characters, because a caption quotes keys and commands, whose 
 backticks are text. The player reads the same markers (`js/film.js`).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import NamedTuple

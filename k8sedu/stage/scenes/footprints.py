@@ -1,14 +1,12 @@
 """Where the shapes of a scene are at one instant, with room for their texts in both languages."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import lru_cache
 from itertools import chain, pairwise
 from operator import is_
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.scenes.axis import CURTAIN
@@ -30,8 +28,8 @@ from k8sedu.stage.scenes.shapes import (
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.stage.scenes.zoom import LEFT_OF_ANCHOR, measure_text
 
-Point: TypeAlias = tuple[float, float]
-Segment: TypeAlias = tuple[Point, Point]
+type Point = tuple[float, float]
+type Segment = tuple[Point, Point]
 
 
 class Footprint(NamedTuple):
@@ -152,7 +150,7 @@ def rewrite_shapes(
             new_shapes.append(
                 shape if children is shape.shapes else replace(shape, shapes=children)
             )
-    is_same = len(new_shapes) == len(shapes) and all(map(is_, new_shapes, shapes))
+    is_same = len(new_shapes) == len(shapes) and all(map(is_, new_shapes, shapes, strict=False))
     return shapes if is_same else tuple(new_shapes)
 
 

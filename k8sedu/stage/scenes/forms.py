@@ -7,10 +7,8 @@ room for less detail. A phone has a narrow paper, so the parts stand below each 
 Left out: layout. Each drawing places its own parts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Shape
@@ -53,7 +51,7 @@ PHONE = Form("phone", 366.0, 520.0)
 FULL_SLIDE = SLIDE._replace(has_all_parts=True)
 """The slide of a walkthrough, whose author decides what to leave out."""
 
-Period: TypeAlias = tuple[int, int]
+type Period = tuple[int, int]
 """A start and an end in microseconds."""
 
 

@@ -4,8 +4,6 @@ Everything below a strip moves up, and a backdrop that reaches across it, such a
 gets shorter. Nothing moves sideways, so a time axis stays as it is.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@ Icons are shapes, not characters of a symbol font, because a font may be missing
 machine. Icons are filled, except for those in `STROKED`, which are drawn as lines.
 """
 
-from __future__ import annotations
-
 from k8sedu.errors import K8sEduError
 
 ICONS = {

@@ -4,8 +4,6 @@ The *owners* of a shape are the parts that it belongs to. It is drawn only if al
 visible. A shape without owners inherits those of its group.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from operator import is_
@@ -75,7 +73,7 @@ class Mask:
         if not isinstance(shape, Group) or not shape.shapes:
             return shape if owners <= self.visible else None
         children = [self._prune_shape(child, owners) for child in shape.shapes]
-        if all(map(is_, children, shape.shapes)):
+        if all(map(is_, children, shape.shapes, strict=False)):
             return shape
         return replace(shape, shapes=tuple(filter(None, children))) if any(children) else None
 

@@ -8,9 +8,7 @@ Left out: curves. Simulated time is shown exactly. Only the player adds easing, 
 easing does not distort the time of events.
 """
 
-from __future__ import annotations
-
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.language import Words, localize
 
@@ -41,7 +39,7 @@ class Ramp(NamedTuple):
         return self.start + (self.end - self.start) * elapsed_us / (self.end_us - self.start_us)
 
 
-Number: TypeAlias = float | Ramp
+type Number = float | Ramp
 """The type of coordinates, sweeps and opacities."""
 
 
@@ -68,7 +66,7 @@ class Countdown(NamedTuple):
         return Words(self.form.en.replace("{}", remaining), self.form.zh.replace("{}", remaining))
 
 
-Text: TypeAlias = str | Words | Countdown
+type Text = str | Words | Countdown
 """The type of text. Use a plain `str` for a text that is the same in both languages."""
 
 

@@ -3,8 +3,6 @@
 Numbers are written with two decimals, so that the same scene gives the same bytes on every machine.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterator

@@ -6,8 +6,6 @@ player moves the same shapes (`js/panels.js`), so they keep their details and me
 with their panel. Letters keep their height; a text without enough room is condensed, and then cut.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.stage.scenes.box import Box

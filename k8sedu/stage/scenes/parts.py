@@ -4,13 +4,11 @@ A view declares them once, by the ids of its shapes. Parts follow meaning, not g
 "in term 2" are drawn with a server's role, but belong to the terms.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.suggestions import did_you_mean
@@ -19,7 +17,7 @@ from k8sedu.stage.scenes.scene import Scene, walk
 from k8sedu.stage.scenes.shapes import Label, Shape
 from k8sedu.trace.frozen import short
 
-Names: TypeAlias = str | Iterable[str]
+type Names = str | Iterable[str]
 """One name, several names with commas between them, or a list of names."""
 TITLE = "title"
 CAPTION = "caption"

@@ -1,7 +1,5 @@
 """The time of a picture whose rows follow the order of events, such as a sequence diagram."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from operator import itemgetter
 from typing import NamedTuple

@@ -11,8 +11,6 @@ Left out: layout. Each view places its own shapes; `text_width` and `fit` (`text
 fit text.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import NamedTuple

@@ -15,20 +15,18 @@ Shapes whose ids end with the same `#name` belong together: pointing at one ligh
 Left out: images, gradients, filters, and text that wraps.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.language import Words
 from k8sedu.stage.scenes.motion import Number, Text
 
-Detail: TypeAlias = tuple[str | Words, Text]
+type Detail = tuple[str | Words, Text]
 """One row of the panel: a label and its value. Without a label, the value is a sentence that can
 take several lines.
 """
 
-Anchor: TypeAlias = Literal["start", "middle", "end"]
+type Anchor = Literal["start", "middle", "end"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

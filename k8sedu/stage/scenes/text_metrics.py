@@ -7,8 +7,6 @@ and nine tenths of it.
 Left out: kerning, hyphenation, right-to-left scripts.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from functools import cache, lru_cache

@@ -18,16 +18,14 @@ ratio.
 Left out: custom themes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import lru_cache
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.errors import K8sEduError
 
-Theme: TypeAlias = Literal["light", "dark"]
+type Theme = Literal["light", "dark"]
 
 PALETTE = {
     "blue": "#0072B2",

@@ -4,12 +4,10 @@ A scene keeps its coordinates and only names the area, in `Scene.viewport`. So t
 paper of any proportions, and a renderer can move smoothly from one area to the next.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.motion import Countdown, Number, Ramp, Text
@@ -29,7 +27,7 @@ from k8sedu.stage.scenes.shapes import (
 )
 from k8sedu.stage.scenes.text_metrics import widest
 
-Edges: TypeAlias = tuple[float, float, float, float]
+type Edges = tuple[float, float, float, float]
 """Left, top, right and bottom."""
 MARGIN = 12
 NEARLY_ALL = 0.95

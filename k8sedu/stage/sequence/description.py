@@ -1,7 +1,5 @@
 """A sequence diagram in words: a row for each lifeline, and one for each mark in view."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 

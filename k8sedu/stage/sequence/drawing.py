@@ -5,8 +5,6 @@ cross. When the rows fill the paper, they scroll: an arrow that leaves the view 
 edge, so that both its lifelines stay recognizable, and its label moves along with it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The animation of a sequence diagram, for a page, a slide and a phone."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """The names above the lifelines of a sequence diagram."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find the places in a sequence diagram where a label meets no other label and no arrow."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple

@@ -3,10 +3,8 @@
 A `y` counts from the top of the whole diagram, before it is scrolled. All lengths are in px.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.language import Words
 from k8sedu.stage.scenes.box import Box
@@ -20,8 +18,8 @@ SIGN_RADIUS = 8.0
 SHORTFALL = 14.0
 """How far from its receiver an arrow stops if it has not arrived."""
 
-Fate: TypeAlias = Literal["arrived", "lost", "in flight"]
-Activity: TypeAlias = Literal["up", "leading", "waiting", "down"]
+type Fate = Literal["arrived", "lost", "in flight"]
+type Activity = Literal["up", "leading", "waiting", "down"]
 
 
 class Paper(NamedTuple):
@@ -118,7 +116,7 @@ class Time(NamedTuple):
     y: float = 0
 
 
-Mark: TypeAlias = Arrow | Sign | State | Banner | Phase | Time
+type Mark = Arrow | Sign | State | Banner | Phase | Time
 
 
 def measure_state(state: State, paper: Paper) -> Box:

@@ -8,8 +8,6 @@ The arrows of a broadcast share one tail and one label.
 A *turn* is the number of an animation's frame.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 from statistics import median

@@ -4,8 +4,6 @@ A long diagram is placed in *sections*, so that a picture costs the same however
 Each section begins with enough earlier steps to fill the paper. A *turn* is the number of a step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import NamedTuple, Protocol

@@ -6,8 +6,6 @@ read there. `follower@n2` is the label "follower" at n2. The key of a note can a
 page, a slide or a phone.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from difflib import get_close_matches

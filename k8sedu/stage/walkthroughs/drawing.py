@@ -7,8 +7,6 @@ The view arranges each shot for its visible parts, and a mask removes the others
 stay the same, so do their places and the zoom.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -186,7 +184,7 @@ class Drawing:
             area._replace(h=area.h + NOTE_ROOM) if shot.notes else area
             for shot, area in zip(self._shots, self._viewports, strict=True)
         )
-        return max(map(needed_height, self.scenes, areas))
+        return max(map(needed_height, self.scenes, areas, strict=False))
 
 
 def draw_slide(slide: Drawing, page: Drawing, number: int) -> Frame:

@@ -2,8 +2,6 @@
 it already have its caption.
 """
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

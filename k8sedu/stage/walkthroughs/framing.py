@@ -1,7 +1,5 @@
 """Choose what a walkthrough has in view: its period of time, and its area of the paper."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 `names` explains the terms: label, thing, mark and box.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache

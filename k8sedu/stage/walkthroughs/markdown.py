@@ -6,8 +6,6 @@ in `2*f` multiply. Bold text, and any emphasis in Chinese, needs no space next t
 Left out: links, HTML and formulas, which stay text.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from dataclasses import dataclass

@@ -8,8 +8,6 @@ rectangle or circle behind it. `Box.level` is the y of a center.
 Ids are paths, and show what belongs together: `node/n1/name` is the title of `node/n1`.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Iterator

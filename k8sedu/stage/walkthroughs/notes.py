@@ -6,8 +6,6 @@ for several sentences reuses its earlier place while that is free. `Box.middle` 
 the x and y of a center, and a box without a size stands for a point.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import zip_longest

@@ -7,8 +7,6 @@ The *curtain* ("axis/ahead") hides all that lies ahead of the playhead. A *cue* 
 script or the request that caused a step, and a *sign* is a dot or an icon that marks the step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -5,8 +5,6 @@ the script. Here, a *step* is an event of the run and a *frame* a picture of the
 every step has a frame. *Repeats* are the steps in which several replicas handle the same event.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from difflib import get_close_matches

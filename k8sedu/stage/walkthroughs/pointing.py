@@ -1,7 +1,5 @@
 """Point at what a sentence is about: show its step, dim all but its focus, and draw its notes."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable

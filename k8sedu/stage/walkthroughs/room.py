@@ -8,8 +8,6 @@ Occupied areas are recorded on a grid of small *cells*. `Box.middle` and `Box.le
 of a center, and a box without a size stands for a point.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -5,8 +5,6 @@ Try a straight line and then ever stronger curves, and take the one with the low
 or down, and back into the other. `Box.middle` and `Box.level` are the x and y of a center.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """What a walkthrough takes from a script's record: the step of a line, and the line of a step."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.stage.walkthroughs.sentences import write_value

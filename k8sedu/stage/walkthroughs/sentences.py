@@ -1,7 +1,5 @@
 """The sentences of a walkthrough, as their author writes them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import KW_ONLY, dataclass

@@ -5,12 +5,10 @@ two are tracked separately. A *form* is the layout for a page, a slide or a phon
 line of the script that caused a sentence's step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache, partial
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu import limits
 from k8sedu.errors import K8sEduError
@@ -32,7 +30,7 @@ from k8sedu.stage.walkthroughs.names import Name, Picture, mentions, reads_as
 from k8sedu.stage.walkthroughs.places import Place, Playhead
 from k8sedu.stage.walkthroughs.sentences import Say, WalkthroughError, write_words
 
-Stage: TypeAlias = Callable[[Form, frozenset[str]], Sequence[Frame]]
+type Stage = Callable[[Form, frozenset[str]], Sequence[Frame]]
 """Returns the steps of an animation in a form, arranged for the visible parts."""
 MAX_TRANSITION_FRAMES = 8
 """More single steps between two sentences would only flicker, so some are skipped."""

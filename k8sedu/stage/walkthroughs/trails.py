@@ -4,10 +4,7 @@ A message flies for a few milliseconds, so a sentence about messages seldom stan
 has one. It gets the arrows of the last ones, or a reader on paper would never see them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
-from typing import TypeAlias
 
 from k8sedu.stage.animation.document import Frame
 from k8sedu.stage.scenes.motion import Ramp, number_at
@@ -17,7 +14,7 @@ from k8sedu.stage.scenes.shapes import Icon, Line, Shape, Token
 LOOK_BACK = 40
 """How many frames ago a message may have been in flight."""
 MAX_TRAILS = 10
-Flight: TypeAlias = tuple[Token, Ramp, Ramp]
+type Flight = tuple[Token, Ramp, Ramp]
 
 
 def draw_current_trails(scene: Scene, time_us: int) -> list[Shape]:

@@ -1,7 +1,5 @@
 """The state to which "start afresh" returns a lab."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from k8sedu.stage.animation.document import Document

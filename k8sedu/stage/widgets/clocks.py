@@ -3,8 +3,6 @@
 Left out: more than one row of films. To show several rows, put them into a `VBox`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property

@@ -14,14 +14,12 @@ versions, so a browser notices what it has missed, and asks for it (`js/connecti
 | a request without a sender | what the widget sends, without a number |
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from itertools import count
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 import anywidget
 
@@ -29,7 +27,7 @@ from k8sedu.language import Words
 from k8sedu.stage.widgets.reruns import CELL_WIDGETS
 from k8sedu.stage.widgets.turns import TURN, lock_public_members
 
-Message: TypeAlias = dict[str, Any]
+type Message = dict[str, Any]
 STAMP = "k8sedu_stamp"
 """The entry of a widget's state that has the versions; see `js/mirror.js`."""
 INTERRUPTED = Words(

@@ -5,8 +5,6 @@ they were drawn. The reader can still rewind to such a piece, save it, or need i
 its frames are compressed, not dropped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand

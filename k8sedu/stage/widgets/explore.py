@@ -14,8 +14,6 @@ In a notebook, the reader's actions are stored and repeated when the cell runs a
 Left out: undo. For this, a laboratory uses `k8sedu.stage.widgets.history.History`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys
@@ -25,7 +23,7 @@ from dataclasses import replace
 from functools import partial, wraps
 from hashlib import sha256
 from pathlib import Path
-from typing import Any, Concatenate, ParamSpec, Self, TypeAlias, TypeVar, Unpack
+from typing import Any, Concatenate, Self, Unpack
 
 import traitlets
 
@@ -53,7 +51,7 @@ from k8sedu.stage.widgets.sessions import Session
 from k8sedu.trace import Trace
 from k8sedu.trace.moments import read_time_us
 
-OnAction: TypeAlias = Callable[[Event], Document | None]
+type OnAction = Callable[[Event], Document | None]
 
 
 class Explorer(Player):
@@ -94,7 +92,7 @@ class Explorer(Player):
     _waits_us: int | None = None
     """The time at which the film is cut off while a question is open; see `wait_at`."""
     _chosen_parts: tuple[Parts, frozenset[str]] | None = None
-    reopen: Callable[[], Explorer] | None = None
+    reopen: "Callable[[], Explorer] | None" = None  # noqa: UP037 (traitlets reads it at once)
     """Repeats the call that has opened the lab."""
     opening_call: Recipe | None = None
     """That call as a value. Unlike in `opened`, its arguments can be runs; see `run_recipes`."""
@@ -511,12 +509,9 @@ method, and its `value` contains the arguments as JSON.
 """
 START_AS_BEFORE = Event(0, 0, RECORDED_CALL, "start_as_before", value="[[], {}]")
 """The event that goes before the actions in a session or an address of release 0.3.0."""
-P = ParamSpec("P")
-Opened = TypeVar("Opened", bound=Explorer)
-Result = TypeVar("Result")
 
 
-def records_call(
+def records_call[Opened: Explorer, **P, Result](
     method: Callable[Concatenate[Opened, P], Result],
 ) -> Callable[Concatenate[Opened, P], Result]:
     """Record each call of a method that changes a laboratory as an event, so that the laboratory's
@@ -558,7 +553,7 @@ def records_call(
     return wrapper
 
 
-def opens(
+def opens[**P, Opened: Explorer](
     name: str, plain: Callable[[object], object] = keep_unchanged
 ) -> Callable[[Callable[P, Opened]], Callable[P, Opened]]:
     """Store the recipe in each laboratory that a function opens, and accept `parts` and `hide`.

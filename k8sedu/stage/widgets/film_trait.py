@@ -1,7 +1,5 @@
 """The trait with a player's encoded film. It is stored compressed, and is read as plain JSON."""
 
-from __future__ import annotations
-
 from typing import Any, cast
 
 import traitlets

@@ -5,8 +5,6 @@ environments, and installing k8sedu changes only the kernel's. The kernel cannot
 extensions, so a script in the cell's output checks them.
 """
 
-from __future__ import annotations
-
 import json
 import os
 

@@ -27,18 +27,13 @@ This is a complete laboratory for typed commands; `simulate` and `film` belong t
 Left out: redo; repeat the action instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from copy import copy
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Button
-
-Done = TypeVar("Done")
-Run = TypeVar("Run")
 
 UNDO = Button("undo", Words("undo", "撤销"))
 """The control that undoes the last change."""
@@ -52,10 +47,7 @@ class Timed(Protocol):
         """The time at which the action happens."""
 
 
-Line = TypeVar("Line", bound=Timed)
-
-
-class History(Generic[Done, Run]):
+class History[Done, Run]:
     """All actions so far (`done`), and the run that they produce (`run`).
 
     Args:
@@ -131,7 +123,7 @@ class History(Generic[Done, Run]):
         return True
 
 
-def fork(lines: Iterable[Line], now_us: int, *added: Line) -> tuple[Line, ...]:
+def fork[Line: Timed](lines: Iterable[Line], now_us: int, *added: Line) -> tuple[Line, ...]:
     """Return the lines up to a time, followed by new ones that replace the later lines. A line is a
     fault or any other value with `at_us`.
 

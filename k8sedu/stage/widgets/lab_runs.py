@@ -1,9 +1,7 @@
 """The run of a lab as a value, and the three ways to change it: add lines, remove one, or go on."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
-from typing import NamedTuple, Protocol, Self, TypeAlias
+from typing import NamedTuple, Protocol, Self
 
 from k8sedu.language import Words
 from k8sedu.limits import LAB_STEPS
@@ -14,7 +12,7 @@ from k8sedu.trace import LineRecord, Trace
 from k8sedu.trace.moments import end_of
 from k8sedu.trace.verbs import find_fork
 
-LineKey: TypeAlias = tuple[int, str]
+type LineKey = tuple[int, str]
 """The time and the text of a line."""
 
 

@@ -3,11 +3,8 @@
 A lab that is given a script, objects or parts shows those, so only the bare call hides anything.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
-from typing import ParamSpec, TypeVar
 
 from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
@@ -15,11 +12,11 @@ from k8sedu.stage.widgets.script_lab import ScriptLab
 
 EXAMPLE_ARGUMENTS = frozenset({"language", "seed", "size"})
 """The arguments with which a lab still opens on its own example."""
-P = ParamSpec("P")
-Lab = TypeVar("Lab", bound=ScriptLab)
 
 
-def hides_at_first(parts: str) -> Callable[[Callable[P, Lab]], Callable[P, Lab]]:
+def hides_at_first[**P, Lab: ScriptLab](
+    parts: str,
+) -> Callable[[Callable[P, Lab]], Callable[P, Lab]]:
     """Let a function open its example without these parts, until an action changes them."""
 
     def decorate(function: Callable[P, Lab]) -> Callable[P, Lab]:

@@ -4,8 +4,6 @@ A lab has simulated its run into the future. A check that looked at the end of t
 task solved before the picture shows it.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from dataclasses import replace
 from typing import Any

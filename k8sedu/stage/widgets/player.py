@@ -14,16 +14,15 @@ Source: the anywidget front-end module specification (AFM): `render({model, el})
 off, save_changes, send.
 """
 
-from __future__ import annotations
-
 import os
+from annotationlib import Format
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from html import escape
 from inspect import getdoc, signature
 from itertools import takewhile
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, ClassVar, ParamSpec, Unpack, cast
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
 import traitlets
 
@@ -82,7 +81,6 @@ TAB_COMPLETIONS = {
 }
 FOR_WIDGET = {"edition", "outline"}
 """The fields of an encoded film that are of no use without a kernel."""
-Given = ParamSpec("Given")
 WIDGET = "application/vnd.jupyter.widget-view+json"
 PAGE = """<!doctype html>
 <html>
@@ -93,6 +91,10 @@ body {{ margin: 0; background: #FFFFFF }}
 </style></head>
 <body>
 """
+
+
+# An alias is evaluated late. traitlets reads the annotations while the class is being created.
+type OriginWriter = Callable[[Player, Document], str]
 
 
 class Player(ConnectedWidget):
@@ -119,10 +121,10 @@ class Player(ConnectedWidget):
     """Whether only the owner can read the saved page, as for a private trace."""
     outputs_become_pages: ClassVar[bool] = False
     """Whether this kernel runs a notebook for a page, whose outputs need all steps and layouts."""
-    write_origin: ClassVar[Callable[[Player, Document], str] | None] = None
+    write_origin: ClassVar[OriginWriter | None] = None
     """Returns the attribute with which a live deck opens a film as a lab; see `slides.live`."""
     origin: Origin | None = None
-    unedited: Player | None = None
+    unedited: "Player | None" = None  # noqa: UP037 (traitlets reads it at once)
     """The player from which `edit` has taken the steps."""
     _sent: Encoded | None = None
     """The film that the browser has."""
@@ -519,7 +521,7 @@ class Player(ConnectedWidget):
         return {"html": self.to_html(), "name": "k8sedu.html"}
 
 
-def player_of(film: Callable[Given, Document], name: str) -> Callable[Given, Player]:
+def player_of[**Given](film: Callable[Given, Document], name: str) -> Callable[Given, Player]:
     """Return a function called `name` that takes the arguments of `film` and plays the film.
 
     It has the signature and the help of `film`. A search returns None if it found no mistake; then
@@ -540,7 +542,9 @@ def player_of(film: Callable[Given, Document], name: str) -> Callable[Given, Pla
     play.__module__ = film.__module__
     summary, blank, details = (getdoc(film) or "").partition("\n\n")
     play.__doc__ = f"{summary}\n\n{SAVE_HINT}{blank}{details}"
-    play_signature = signature(film).replace(return_annotation="Player")
+    play_signature = signature(film, annotation_format=Format.STRING).replace(
+        return_annotation="Player"
+    )
     vars(play)["__signature__"] = play_signature
     return play
 

@@ -1,7 +1,5 @@
 """What a lab's prompt says to a wrong line and to `help`; see `k8sedu.sim.wrong_lines`."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Callable, Sequence
 from contextlib import suppress

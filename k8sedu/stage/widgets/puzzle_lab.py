@@ -5,8 +5,6 @@ when it has played one (`js/puzzle.js`), and then gets the next one or the verdi
 which is never shown, draws a trial and answers "Why?", so a trial looks like the reader's own run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar

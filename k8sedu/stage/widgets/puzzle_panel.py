@@ -4,8 +4,6 @@ These are plain values for `js/puzzle.js`. A meter has a sample for each moment 
 so that the browser can follow the playhead without asking Python.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """The values from which a lab can be opened again: its arguments, and the reader's actions."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, NamedTuple
 
@@ -43,5 +41,5 @@ def is_json(value: object) -> bool:
     """
     try:
         return bool(json.loads(json.dumps(value)) == value)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return False

@@ -4,8 +4,6 @@
 closed. Without this module, every move of a slider would leave a whole animation behind.
 """
 
-from __future__ import annotations
-
 import inspect
 import traceback
 from typing import TYPE_CHECKING, Any

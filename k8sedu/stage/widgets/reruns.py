@@ -7,8 +7,6 @@ references away, collects the garbage, and gives them back to the widgets that h
 Left out: front ends that send no id with a cell, and widgets that a click has displayed.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 import threading

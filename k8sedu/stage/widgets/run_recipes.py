@@ -7,8 +7,6 @@ is only data.
 Left out: notebooks, whose outputs and stored sessions do not need the run a second time.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Mapping

@@ -4,8 +4,6 @@ While the reader watches, the browser asks for a little more of the run at a tim
 (`js/running.js`). So a lab needs no thread, and a cell waits for at most one such *extension*.
 """
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Sequence
 from dataclasses import replace

@@ -7,8 +7,6 @@ A subject says how to draw its run and which lines its controls stand for. `k8se
 example.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

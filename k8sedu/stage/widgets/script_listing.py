@@ -1,7 +1,5 @@
 """The texts of a lab that follow from declarations and records: menus, script and program."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """One sentence as the output of a cell, where there is no picture to show."""
 
-from __future__ import annotations
-
 import re
 from html import escape
 from typing import NamedTuple

@@ -12,18 +12,16 @@ Left out: the position in the film, because a restored laboratory continues at t
 actions in notebooks that are renamed.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.host.files import read_progress, write_whole
 
 FILE = ".k8sedu-laboratories.json"
 FORMAT = 1
-Action: TypeAlias = list[Any]
+type Action = list[Any]
 
 
 class Session:

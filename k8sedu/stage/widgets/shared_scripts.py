@@ -8,8 +8,6 @@ A lesson also stores each picture only in its HTML, not again as SVG or PNG. Out
 come and go, so each output has its own script and all formats.
 """
 
-from __future__ import annotations
-
 import base64
 import gzip
 import sys

@@ -1,7 +1,5 @@
 """Show a player where no cell does: in a script or a terminal, or in the middle of a cell."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from typing import TYPE_CHECKING

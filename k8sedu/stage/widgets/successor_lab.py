@@ -4,8 +4,6 @@ A running lab cannot imitate that lab, so it is frozen as older code. A program 
 it reaches it by using an attribute or a control that only the older lab has.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from typing import TYPE_CHECKING, Any
 

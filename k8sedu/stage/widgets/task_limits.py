@@ -4,8 +4,6 @@ A task that names a kind of line, as in `controls=["menu:crash", "loss"]`, offer
 controls that it names. Otherwise, its controls only come first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 

@@ -5,21 +5,17 @@ subshells"). All widgets share one lock: an action in a lab also changes cards, 
 default releases, and users link widgets in any direction, so a lock for each could deadlock.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from inspect import isfunction
 from threading import RLock
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate
 
-P = ParamSpec("P")
-Result = TypeVar("Result")
 TURN = RLock()
 DISPLAY_METHODS = ("_ipython_display_", "_repr_mimebundle_")
 
 
-def takes_turn(function: Callable[P, Result]) -> Callable[P, Result]:
+def takes_turn[**P, Result](function: Callable[P, Result]) -> Callable[P, Result]:
     """Run a function while no other thread uses a widget."""
 
     @wraps(function)
@@ -41,7 +37,7 @@ def lock_public_members(widget_class: type) -> None:
             setattr(widget_class, name, member.getter(_lock_method(member.fget)))
 
 
-def _lock_method(
+def _lock_method[**P, Result](
     method: Callable[Concatenate[Any, P], Result],
 ) -> Callable[Concatenate[Any, P], Result]:
     @wraps(method)

@@ -5,8 +5,6 @@ collects the state of all known widgets before it looks at its views, and offers
 module wraps the method that collects the state.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 from collections.abc import Callable

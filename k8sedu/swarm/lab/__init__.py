@@ -2,8 +2,6 @@
 `rollout` (a new version of a service).
 """
 
-from __future__ import annotations
-
 from k8sedu.swarm.lab.placement import Laboratory, lab
 from k8sedu.swarm.lab.rollout import RolloutLaboratory, update_lab
 

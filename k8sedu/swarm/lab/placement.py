@@ -7,8 +7,6 @@ you select a different strategy, you immediately see its result for the same cli
 Left out: constraints; `k8sedu.swarm.filters.select` supports them.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.language import Words

@@ -4,8 +4,6 @@ version fails, and watch the update.
 Left out: services of other sizes; `simulate_services` supports any size.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.language import Words

@@ -14,8 +14,6 @@ Read in this order:
 The driver in simulated time is `k8sedu.swarm.sim.services`.
 """
 
-from __future__ import annotations
-
 from k8sedu.swarm.mode.mesh import Mesh
 from k8sedu.swarm.mode.service import Port, Restart, Service, Spec, Update
 from k8sedu.swarm.mode.task import STATES, Task

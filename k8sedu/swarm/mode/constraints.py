@@ -5,8 +5,6 @@ Source: moby/swarmkit, manager/constraint/constraint.go.
 Left out: `node.ip` with a whole subnet; an IP address is compared as a string.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import NamedTuple

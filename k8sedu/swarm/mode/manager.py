@@ -14,8 +14,6 @@ leader).
 Left out: certificates and IP address allocation; each new task is allocated at once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.swarm.mode.orchestrator import find_outdated_places, reap, reconcile

@@ -15,8 +15,6 @@ IPVS round robin, VXLAN on UDP 4789, default networks 10.0.0.0/24 for ingress).
 Left out: sticky sessions, and tasks that are not healthy yet.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from ipaddress import IPv4Address
 from typing import NamedTuple

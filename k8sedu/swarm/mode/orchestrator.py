@@ -9,8 +9,6 @@ Left out: if both tasks of a slot are lost during an update, swarmkit creates tw
 updater removes one; here, only one is created. The history of a slot keeps its last five tasks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.swarm.mode.constraints import Constraint

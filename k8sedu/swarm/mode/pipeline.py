@@ -9,8 +9,6 @@ Source: moby/swarmkit, manager/scheduler/filter.go and pipeline.go.
 Left out: the filter for cluster volumes (CSI), and generic resources.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

@@ -10,8 +10,6 @@ it waits up to one minute for the old task).
 Left out: exponential backoff.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.swarm.mode.service import Service

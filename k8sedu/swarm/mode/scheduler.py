@@ -15,8 +15,6 @@ Left out: the heap that keeps only as many nodes as there are tasks; here, all n
 iterates over maps in random order; here, names determine the order, so that runs are reproducible.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import cmp_to_key
 from typing import NamedTuple

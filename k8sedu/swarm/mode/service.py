@@ -9,8 +9,6 @@ failure ratio (0).
 Left out: secrets, configs, DNS round robin instead of a virtual IP.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.limits import REPLICAS

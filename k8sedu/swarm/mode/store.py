@@ -11,11 +11,9 @@ Left out: the version of each object, which detects conflicting writes. Here, on
 writes, one batch at a time.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.swarm.mode.service import Port, Restart, Service, Spec, Update
 from k8sedu.swarm.mode.task import Task
@@ -48,7 +46,7 @@ class Removed(NamedTuple):
     task_id: str
 
 
-Change: TypeAlias = Service | Task | Node | Removed
+type Change = Service | Task | Node | Removed
 
 
 class Store:

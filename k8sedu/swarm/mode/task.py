@@ -10,8 +10,6 @@ for new states).
 Left out: the desired state "remove" for scaling down; here, such a task is shut down.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.swarm.mode.service import Spec

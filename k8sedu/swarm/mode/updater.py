@@ -17,8 +17,6 @@ rollbackUpdate).
 Left out: tasks that had already ended and must not be restarted when the update begins.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

@@ -10,8 +10,6 @@ updated while managers and nodes fail.
 Source: docker-archive/classicswarm and moby/swarmkit; each file names its part.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, cast
 

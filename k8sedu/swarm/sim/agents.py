@@ -9,8 +9,6 @@ Source: moby/swarmkit, agent/agent.go, session.go (backoff) and manager/dispatch
 Left out: the download of images. Preparing a container takes a fixed time.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any, Protocol
 

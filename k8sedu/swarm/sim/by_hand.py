@@ -3,8 +3,6 @@
 Left out: hosts other than these four; `simulate` accepts any workload.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

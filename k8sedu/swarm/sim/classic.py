@@ -17,8 +17,6 @@ Left out: a standby manager (`--replication`). The time to detect a failed engin
 `detect_ms` (Swarm polls the engines every 30 to 60 s).
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

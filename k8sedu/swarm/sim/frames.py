@@ -12,8 +12,6 @@
 Left out: the log of Raft; `k8sedu.raft` draws that.
 """
 
-from __future__ import annotations
-
 from typing import Any, Protocol
 
 from k8sedu.raft.sim.replicas import Replicas

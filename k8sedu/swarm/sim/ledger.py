@@ -10,8 +10,6 @@ Left out: tasks that were created and then removed before anything else happened
 steps.
 """
 
-from __future__ import annotations
-
 from k8sedu.swarm.mode.service import Service
 from k8sedu.swarm.mode.task import Task
 from k8sedu.workload.jobs import Job

@@ -6,8 +6,6 @@ Source: `docker service create`, `update`, `rollback`, `scale` and `docker node 
 Left out: removing a service; scale it to 0 instead.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from k8sedu.limits import REPLICAS, check_numbers

@@ -19,8 +19,6 @@ Left out: promoting and demoting managers, certificates, and lost messages betwe
 nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

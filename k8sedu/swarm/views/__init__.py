@@ -8,8 +8,6 @@
 - `task_table`: the tasks of a service as `docker service ps` shows them
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -2,8 +2,6 @@
 of all schedules are in `k8sedu.workload.views.captions`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.language import Words, plural

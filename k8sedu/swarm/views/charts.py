@@ -4,8 +4,6 @@ the output of `docker service ps`.
 Left out: averages over seeds. Each chart shows one run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pandas as pd

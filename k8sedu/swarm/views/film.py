@@ -9,8 +9,6 @@ a stopped one a cross, and a note appears if there is no majority.
 Left out: Raft's messages between the managers; `k8sedu.raft` draws them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, Literal

@@ -8,8 +8,6 @@ the picture shows its contents at each hop.
 Left out: more than three published ports; the first three are drawn.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Literal
 

@@ -4,8 +4,6 @@ hall: any node accepts the request, and one task answers.
 Left out: the network `ingress`, virtual addresses, and all tasks of a node after the third.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.language import Words

@@ -11,8 +11,6 @@ in the order of its life, so any state above "running" means that it has ended.
 Left out: more than twelve slots; the first twelve are drawn.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 

@@ -4,8 +4,6 @@ one box per slot, with the version that runs there.
 Left out: all slots after the tenth, and the states of a task before it runs.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

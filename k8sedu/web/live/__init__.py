@@ -11,8 +11,6 @@
    `file`: one laboratory and its Python in a single page
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -8,8 +8,6 @@ Source: `anywidget.AnyWidget`, `ipywidgets.Widget.send` and `on_msg`.
 Left out: buffers, the effect of a layout, and several views of one widget.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any

@@ -8,8 +8,6 @@ that a page about Raft does not have to wait for them.
 Left out: matplotlib and pandas. Charts in a page cannot be redrawn.
 """
 
-from __future__ import annotations
-
 import base64
 import gzip
 import io

@@ -4,8 +4,6 @@ Every release of Python has its own bytecode, so Pyodide compiles it, in Node.js
 the modules remain source code, and a page starts more slowly.
 """
 
-from __future__ import annotations
-
 import ast
 import io
 import re

@@ -8,8 +8,6 @@ can use everything that the lesson has built.
 Left out: charts, because there is no matplotlib; `input`; and names that another cell has defined.
 """
 
-from __future__ import annotations
-
 import ast
 import io
 import time
@@ -17,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping
 from contextlib import chdir, redirect_stdout
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any, TypeAlias
+from typing import Any
 
 import k8sedu
 from k8sedu.errors import K8sEduError
@@ -63,7 +61,7 @@ ERROR_EXPLANATIONS_ZH = {
 }
 """Chinese explanations of Python's errors."""
 
-Show: TypeAlias = Callable[[str, Any], None]
+type Show = Callable[[str, Any], None]
 """Shows a result in the page: its kind ("text", "table", "film", "file", "error"), and the text,
 the HTML, the player or the path.
 """

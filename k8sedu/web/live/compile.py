@@ -4,8 +4,6 @@ bytecode of the modules that it has loaded.
 Left out: modules that only some actions load. They remain source code, which is half as large.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import marshal

@@ -4,8 +4,6 @@ laboratory's system as a film.
 Left out: an example for each argument, because the lesson has them.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import re

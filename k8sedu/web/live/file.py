@@ -4,8 +4,6 @@ Left out: sharing Python between files. To share it, put several laboratories in
 build a page with `k8sedu page --live`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

@@ -11,15 +11,13 @@ Left out: laboratories that were opened with other Python objects, such as a cus
 they have a task or are on a slide. The notebook's own code opens those.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Callable
 from contextlib import suppress
 from functools import cache
 from importlib import import_module
-from typing import Any, TypeAlias, cast
+from typing import Any, cast
 
 from k8sedu.defaults import NEWEST_FIRST, get_defaults, use_defaults
 from k8sedu.errors import K8sEduError
@@ -54,7 +52,7 @@ LABORATORIES = (
 """The laboratories that a page can open. Each name is a function in the package of a system."""
 FROM_LESSON = "lesson"
 """The name in the recipe of a lab that the lesson's code opens."""
-TaskSetup: TypeAlias = dict[str, Any]
+type TaskSetup = dict[str, Any]
 """The `data-tasks` of a lab or an editor (see `task_markup`), with the code of the `lesson`. A lab
 on a slide has no tasks, and its expression is in `on`.
 """

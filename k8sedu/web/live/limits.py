@@ -8,8 +8,6 @@ Source: https://pyodide.org/en/stable/usage/wasm-constraints.html
 Left out: files. The reader's files do not exist in a page, and Python already reports that.
 """
 
-from __future__ import annotations
-
 import sys
 from functools import reduce
 from importlib import import_module

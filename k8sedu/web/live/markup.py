@@ -7,8 +7,6 @@ page always see the same state.
 A *part* is the HTML of one notebook cell. A *recipe* is a JSON list that starts with a lab's name.
 """
 
-from __future__ import annotations
-
 import base64
 import gzip
 import json

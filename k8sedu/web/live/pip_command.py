@@ -8,8 +8,6 @@ Source: docs.astral.sh/uv, "Package indexes"; pip.pypa.io, "Configuration".
 Left out: passwords that uv takes from its keyring or from UV_INDEX_NAME_PASSWORD.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess
@@ -94,6 +92,6 @@ def _run_uv_compile(uv: str, *options: str, environment: dict[str, str] | None =
             check=True,
             timeout=TIMEOUT_S,
         )
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return []
     return process.stdout.splitlines()

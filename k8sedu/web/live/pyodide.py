@@ -9,8 +9,6 @@ wheels that run in it.
 Left out: other packages of Pyodide's own distribution.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import io

@@ -8,8 +8,6 @@ The worker calls `end` when Python has started.
 Source: https://docs.python.org/3/library/site.html#module-sitecustomize
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 

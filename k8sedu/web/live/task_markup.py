@@ -10,8 +10,6 @@ Left out: questions beside a lab, which a page shows below the lab, and tasks wh
 what a page lacks. These keep their hints and their solution.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import re

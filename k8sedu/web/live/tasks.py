@@ -4,8 +4,6 @@ A page does not run the whole lesson. It runs the lines that a check needs; see 
 lines come from the page itself, never from its address.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Convert the cells of a notebook to finished HTML, in the same way for a page and for a deck."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from html import escape

@@ -8,8 +8,6 @@ fails, the build stops with a one-sentence error, unless the cell has the tag `r
 Left out: kernels for other languages. The lessons are written in Python.
 """
 
-from __future__ import annotations
-
 import asyncio
 import atexit
 import json

@@ -7,8 +7,6 @@ shows, so it also serves as alternative text.
 Left out: converting pictures from other libraries, which keep their own format.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from matplotlib.figure import Figure

@@ -5,8 +5,6 @@ instead of the package six. So Python searches the notebook's folder last. A not
 import its own modules, but a file with the name of a package does not replace the package.
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -6,8 +6,6 @@ takes a second to import, so only running a notebook uses it. The notebook file 
 Left out: notebooks in format 3 and older, which JupyterLab can save in the current format.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from k8sedu.course.lesson_list import resolve_renumbered_path

@@ -7,8 +7,6 @@ formula, bitmap, Markdown, text.
 Left out: outputs that need a kernel or a server, such as widgets. A notice takes their place.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

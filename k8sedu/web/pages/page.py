@@ -11,14 +11,12 @@ code.
 Left out: running the lesson's cells again, except the code of a task. That needs the notebook.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from html import escape
 from importlib.resources import files
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.course.steps.card import PAGE_SCRIPT, WORDS
 from k8sedu.language import Words
@@ -37,7 +35,7 @@ from k8sedu.web.pages.cells import Content, contents_of
 from k8sedu.web.pages.outputs import CARD, FOLD
 from k8sedu.web.pages.palette import variables
 
-PageTheme: TypeAlias = Literal["auto", "light", "dark"]
+type PageTheme = Literal["auto", "light", "dark"]
 NOTEBOOK = Words(
     "This page is the notebook {}, run from top to bottom. Open it with k8sedu lab to experiment.",
     "本页是笔记本 {} 从头到尾运行的结果。想动手修改，请用 k8sedu lab 打开它。",

@@ -7,8 +7,6 @@ is 4.5 : 1.
 Left out: custom colors.
 """
 
-from __future__ import annotations
-
 from k8sedu.stage.scenes.theme import PALETTE, PAPER, Theme, readable
 
 CODE = {

@@ -23,8 +23,6 @@ matrix.
     curve = packing.run(cell, policy="bestfit", load=130, seed=42)
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

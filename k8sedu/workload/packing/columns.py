@@ -9,10 +9,8 @@ Source: equivalence classes, Verma et al., Borg, EuroSys 2015, section 3.4.
 Left out: machines with more than eight GPUs; a request for parts of several GPUs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -20,8 +18,8 @@ from numpy.typing import NDArray
 from k8sedu.errors import K8sEduError
 from k8sedu.workload.jobs import Job, Machine
 
-Ints: TypeAlias = NDArray[np.int64]
-Bools: TypeAlias = NDArray[np.bool_]
+type Ints = NDArray[np.int64]
+type Bools = NDArray[np.bool_]
 
 GPU = 1000
 """One GPU, in thousandths."""

@@ -31,8 +31,6 @@ Left out: Go's random number generator. The same seed gives a different order of
 compare means over seeds, not single runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from random import Random
 from statistics import fmean, pstdev

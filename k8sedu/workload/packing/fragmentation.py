@@ -15,8 +15,6 @@ GetTypicalPods with a threshold of 95 %).
 Left out: memory, which the measure ignores; the filter checks it.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np

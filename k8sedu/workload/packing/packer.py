@@ -9,8 +9,6 @@ calls it score caching.
 Left out: Pods that terminate.
 """
 
-from __future__ import annotations
-
 import numpy as np
 from numpy.typing import NDArray
 

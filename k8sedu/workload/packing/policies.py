@@ -19,8 +19,6 @@ its published runs; Weng et al., "Beware of Fragmentation", USENIX ATC 2023, sec
 Left out: the scores of Kubernetes' own plugins, which the published runs disable.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import Protocol
 

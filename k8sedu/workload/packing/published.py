@@ -8,8 +8,6 @@ Source: hkust-adsl/kubernetes-scheduler-simulator, experiments/analysis/expected
 runs: six policies, 17 traces, ten seeds).
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.errors import K8sEduError

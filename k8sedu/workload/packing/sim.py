@@ -8,8 +8,6 @@ same Pods in the same order.
 Left out: parallel work within one run, since each decision depends on the previous one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from itertools import islice
 from operator import length_hint

@@ -1,7 +1,5 @@
 """Charts of packing runs: GPUs allocated against GPUs requested, with the published curves."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import pandas as pd

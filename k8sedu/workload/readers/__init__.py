@@ -16,8 +16,6 @@ Rows that cannot be used are skipped, counted, and reported with file, line and 
     reading.workload.jobs[0], len(reading.bad)
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -15,8 +15,6 @@ Source: Azure/AzurePublicDataset, AzureTracesForPacking2020; Hadary et al., "Pro
 Left out: the network, and the smaller share of the two disks.
 """
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Callable, Iterator
 from contextlib import closing

@@ -3,13 +3,11 @@
 The other readers parse the rows; this module only handles files.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import islice
 from pathlib import Path
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.host.files import text_lines
 from k8sedu.host.progress import doing
@@ -21,7 +19,7 @@ from k8sedu.workload.readers.azure_database import azure
 from k8sedu.workload.readers.rows import Reading, ReadingError
 from k8sedu.workload.resources import Resources
 
-Form: TypeAlias = Literal["openb nodes", "openb pods", "google", "azure", "plain"]
+type Form = Literal["openb nodes", "openb pods", "google", "azure", "plain"]
 READING = Words("Reading the workload", "正在读取工作负载")
 
 

@@ -22,8 +22,6 @@ Left out: alloc sets (the reader reports their number), usage, constraints, and 
 task's request.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from statistics import median_low
 from typing import Any, NamedTuple

@@ -20,8 +20,6 @@ ATC 2023.
 Left out: the phase. Failed Pods requested resources too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 
 from k8sedu.text.csv_tables import Column, Table, TableError, is_missing

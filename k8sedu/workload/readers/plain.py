@@ -26,8 +26,6 @@ comparisons ignore them.
 Left out: everything that `k8sedu.workload.jobs` leaves out.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

@@ -7,8 +7,6 @@ counted, and kept with file, line and column for you to check.
 Left out: guesses at what a bad row meant.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 

@@ -3,8 +3,6 @@
 Read `step_writer`: the kinds of steps in a schedule, and the frame after each step.
 """
 
-from __future__ import annotations
-
 from k8sedu.workload.sim.step_writer import KINDS, Scribe, parameters_of, reasons_of
 
 __all__ = ["KINDS", "Scribe", "parameters_of", "reasons_of"]

@@ -1,7 +1,5 @@
 """Run the script of Borg or kube-scheduler: each line at its time, and its end at its `until`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Protocol, cast

@@ -4,8 +4,6 @@ A run carries its call while it is in memory. For a loaded run, the manager rebu
 it counts only if it gives the same run again.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable
 from functools import partial
@@ -90,7 +88,7 @@ def find_call(run: Trace, rebuild: Callable[[Trace], Call]) -> Call:
             rerun = call.run(seed=run.seed, frames=False)
     except MemoryLimitError:
         raise  # with more memory, the run might be reproduced
-    except (K8sEduError, KeyError):
+    except K8sEduError, KeyError:
         pass
     else:
         # The Pods of an older run are reconstructed, and lack what controllers have added.

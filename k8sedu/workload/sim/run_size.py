@@ -1,7 +1,5 @@
 """Refuse a run of a cluster manager at once if its frames cannot fit into the memory."""
 
-from __future__ import annotations
-
 from k8sedu.host.memory_guard import check_estimate
 from k8sedu.limits import WITHOUT_FRAMES
 from k8sedu.workload.jobs import Workload

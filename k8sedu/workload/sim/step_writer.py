@@ -10,8 +10,6 @@ The frame after each step is a `k8sedu.workload.frames.ScheduleFrame`.
 Left out: old finished tasks; a frame drops a finished task at the next step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -10,8 +10,6 @@
     readers.read(specimens.path("openb_nodes.csv"), specimens.path("openb_pods.csv"))
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 OPENB = ("openb_nodes.csv", "openb_pods.csv")

@@ -9,8 +9,6 @@
 - `outcome_table`: runs side by side as a table
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

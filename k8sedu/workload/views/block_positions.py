@@ -9,10 +9,8 @@ Left out: the same height in all columns of a machine. A task may need much memo
 so its blocks may be at different heights.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.trace import Frozen
 
@@ -29,7 +27,7 @@ class Span(NamedTuple):
         return self.start + self.size
 
 
-Columns: TypeAlias = Mapping[str, Mapping[str, Span]]
+type Columns = Mapping[str, Mapping[str, Span]]
 """Resource → task → place."""
 
 

@@ -1,7 +1,5 @@
 """Captions for the steps of a schedule: what happens, and why."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.language import Words

@@ -3,8 +3,6 @@
 Left out: error bars. Each run is one line; compute means over seeds in your experiment.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 

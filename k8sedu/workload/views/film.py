@@ -1,7 +1,5 @@
 """Films of schedules, which look the same for every manager, so that you can compare them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any, Literal

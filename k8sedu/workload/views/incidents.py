@@ -1,7 +1,5 @@
 """The steps of a cluster manager's run that its charts mark: script lines and new leaders."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

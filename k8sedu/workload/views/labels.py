@@ -1,7 +1,5 @@
 """Labels at the ends of lines, which replace a legend and never overlap."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from matplotlib.axes import Axes

@@ -6,8 +6,6 @@ The tasks of a job on one machine are drawn as one block with their number, such
 Left out: all resources of a machine except the scarcest one, and all machines after the tenth.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 

@@ -5,8 +5,6 @@ get their steps from `add_lines`, which gives such a step up to three more detai
 `caption`, and a short `label`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import cast
 

@@ -3,8 +3,6 @@
 Only older programs use them, through the table in `k8sedu/loading/older_paths.py`.
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.language import Words, as_bilingual, join_with_commas

@@ -6,11 +6,8 @@ Left out: footers of other heights. Nine rows of the queue and four lines below 
 that is readable from the back of a room.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
-from typing import TypeAlias
 
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document
@@ -34,7 +31,7 @@ ROWS_OF_QUEUE = 9
 _QUEUE_BOTTOM = FOOTER_Y - 70
 _HIDDEN_COUNT_Y = FOOTER_Y - 46
 
-Draw: TypeAlias = Callable[[Frozen], Iterable[Shape]]
+type Draw = Callable[[Frozen], Iterable[Shape]]
 """The frame of a step → the shapes of the overlay."""
 
 

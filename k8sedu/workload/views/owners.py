@@ -1,7 +1,5 @@
 """The groups and colors of Pods and tasks, which are the same in the animation and in the chart."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from itertools import chain, cycle

@@ -4,16 +4,14 @@ Users matter for fairness, and priorities for preemption, so a film shows one of
 never the only sign: each task has its name, and the queue shows its priority.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.trace import Frozen
 
 ROLES = ("blue", "orange", "green", "purple", "sky", "vermillion", "yellow", "grey")
 
-Meaning: TypeAlias = Literal["user", "priority"]
+type Meaning = Literal["user", "priority"]
 
 
 def choose_job_colors(jobs: Mapping[str, Frozen], meaning: Meaning) -> dict[str, str]:

@@ -1,7 +1,5 @@
 """What the explainers of Borg and kube-scheduler share: the steps so far, and lists of verdicts."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 

@@ -10,8 +10,6 @@ between lanes, so `edges[-1]` is the total height. A *role* is the name of a col
 Left out: the sizes of the tasks, which the animation draws to scale.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """A run of Borg or kube-scheduler for pandas and networkx. Each is imported only if it is used."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any

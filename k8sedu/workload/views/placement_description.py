@@ -3,8 +3,6 @@
 Left out: the marked faults, which `k8sedu.stage.plots.incidents` describes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from k8sedu.language import Words, join_with_and, join_with_commas, say

@@ -1,7 +1,5 @@
 """The title of a chart of placements: the most important thing that happened in its period."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from k8sedu.language import Words, inflect, plural, say

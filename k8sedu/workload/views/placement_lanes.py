@@ -1,9 +1,7 @@
 """The lanes of the chart of placements, and the bars in them. A crowded chart groups both."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.trace import Trace
 from k8sedu.workload.placements import Placement
@@ -39,7 +37,7 @@ class Bar(NamedTuple):
         return f"{name} ×{self.tasks}" if self.tasks > 1 else name
 
 
-Lanes: TypeAlias = dict[str, list[Bar]]
+type Lanes = dict[str, list[Bar]]
 
 
 def group_bars(lanes: Lanes, owners: Mapping[str, str], period_s: float) -> Lanes:

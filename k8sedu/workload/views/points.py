@@ -3,8 +3,6 @@
 Each kind of step gets a role, by which `k8sedu.stage.animation.story` ranks it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 

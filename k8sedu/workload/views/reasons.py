@@ -4,8 +4,6 @@ Managers give reasons as short English phrases (`k8sedu.workload.reasons`). Unkn
 the messages of Docker, are shown unchanged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.language import Words, say

@@ -3,8 +3,6 @@
 As in the chart of placements, y counts rows downward.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from itertools import accumulate, pairwise

@@ -12,8 +12,6 @@ Left out: more than 24 machines. The first 24 are drawn and the rest are counted
 cell of thousands.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Each chart takes runs by name, and a run has the same color in every chart. A da
 machine failure, a dotted one a failure of the master.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 

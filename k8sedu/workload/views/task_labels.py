@@ -1,7 +1,5 @@
 """Labels for numbered tasks and Pods, in which the replicas of one job look related."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

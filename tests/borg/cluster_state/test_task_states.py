@@ -1,7 +1,5 @@
 """The life cycle of a task, and the master that follows it."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.borg.cluster_state.task_states import TransitionError, next_state

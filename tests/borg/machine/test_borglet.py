@@ -2,8 +2,6 @@
 has recorded them, and works without polls.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.borg.machine.borglet import Borglet, BorgletError, Running

@@ -2,8 +2,6 @@
 have no effect, and a dump is complete.
 """
 
-from __future__ import annotations
-
 import json
 from random import Random
 

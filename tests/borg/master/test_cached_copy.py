@@ -2,8 +2,6 @@
 whatever it contained before.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

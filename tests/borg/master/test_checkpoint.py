@@ -1,7 +1,5 @@
 """Tests for checkpoints: replaying the changes of a run gives its state at any time."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.borg.master.checkpoint import Checkpoint, CheckpointError

@@ -1,7 +1,5 @@
 """Tests for Fauxmaster: it uses the real scheduling code, and queries change nothing."""
 
-from __future__ import annotations
-
 from k8sedu.borg.master.borgmaster import CellState
 from k8sedu.borg.master.checkpoint import Checkpoint
 from k8sedu.borg.master.fauxmaster import Fauxmaster

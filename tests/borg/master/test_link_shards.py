@@ -2,8 +2,6 @@
 the borglets are divided evenly.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for names: a task keeps its name, which leads to its current machine."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.borg.master.name_service import BnsError, NameService

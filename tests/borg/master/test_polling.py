@@ -2,8 +2,6 @@
 the master's load, and nothing else changes.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

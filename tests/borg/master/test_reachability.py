@@ -2,8 +2,6 @@
 and never one that responds.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.borg.master.reachability import Reachability, ReachabilityError

@@ -1,7 +1,5 @@
 """Tests for a machine's score: columns, single machines and the explanation give the same parts."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.borg.cluster_state.cell import Cell

@@ -1,7 +1,5 @@
 """Tests for feasibility, and for the reasons why a task fits nowhere."""
 
-from __future__ import annotations
-
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import BorgJob, Constraint, Task
 from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass

@@ -1,7 +1,5 @@
 """Tests for Borg's victims: who may be evicted, in which order, and how much room that makes."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.borg.cluster_state.cell import Cell

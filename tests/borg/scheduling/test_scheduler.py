@@ -2,8 +2,6 @@
 machine, without any cache.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

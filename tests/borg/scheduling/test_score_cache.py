@@ -2,8 +2,6 @@
 failure.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Tests for the three scoring policies, with values that can be computed by hand."""
 
-from __future__ import annotations
-
 import numpy as np
 import pytest
 

@@ -1,7 +1,5 @@
 """What outweighs what in a score: victims, then the spreading of a prod job, then the fit."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import product
 from random import Random

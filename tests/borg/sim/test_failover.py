@@ -2,8 +2,6 @@
 largest; the election itself is short.
 """
 
-from __future__ import annotations
-
 from statistics import mean
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for plans: an action changes nothing before it, and removes later ones."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.borg.sim.plans import Draft, Plan

@@ -1,7 +1,5 @@
 """Lines submit jobs and change their usage, and a machine that runs short throttles or kills."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """The corrections of Borg's model, and the earlier behavior that saved runs keep."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import borg, use_defaults

@@ -1,7 +1,5 @@
 """After a machine fails or returns, the lab stops on a true summary of what has come of it."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -1,7 +1,5 @@
 """Borg's rows say who is where and why: names, bands, attributes, spreading and reclamation."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -1,7 +1,5 @@
 """Laws of Borg's decisions: every number, name and highlight agrees with the run."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -1,7 +1,5 @@
 """The last picture of a Borg run says why the tasks are where they are."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import broken, said, shown
 

@@ -1,7 +1,5 @@
 """Borg's utilization has the limit, the reservation and the usage of the run."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import borg

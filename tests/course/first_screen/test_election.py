@@ -1,7 +1,5 @@
 """The election on the first screen says and repeats only what its run does."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.course.first_screen import election

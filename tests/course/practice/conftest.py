@@ -1,7 +1,5 @@
 """What all tests of practice sessions need."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable
 from pathlib import Path

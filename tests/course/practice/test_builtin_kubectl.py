@@ -1,7 +1,5 @@
 """Tests for `kubectl` on a machine without the real one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

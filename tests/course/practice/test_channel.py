@@ -1,7 +1,5 @@
 """Tests for the channel from the shell's commands to the session."""
 
-from __future__ import annotations
-
 import json
 import socket
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Tests for partial credit, and for the lessons that an exam recommends."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from fractions import Fraction
 

@@ -1,7 +1,5 @@
 """Tests for starting the student's own shell, in a terminal and with piped input."""
 
-from __future__ import annotations
-
 import os
 import re
 import select

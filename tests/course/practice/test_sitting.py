@@ -1,7 +1,5 @@
 """Tests for taking an exam, and for its report."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for practising: in a terminal, in a notebook, and in an exam."""
 
-from __future__ import annotations
-
 import json
 import ssl
 from collections.abc import Iterator

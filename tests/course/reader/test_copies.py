@@ -1,7 +1,5 @@
 """Tests for the lessons in a student's folder: changes by the student are never lost."""
 
-from __future__ import annotations
-
 import json
 from hashlib import sha256
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for the list of cells that may run by themselves."""
 
-from __future__ import annotations
-
 import json
 import runpy
 

@@ -1,7 +1,5 @@
 """An animation opens at the chosen moment, in a notebook and on a page."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.course import sketch

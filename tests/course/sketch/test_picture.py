@@ -1,7 +1,5 @@
 """Tests for what all sketches share."""
 
-from __future__ import annotations
-
 import base64
 import re
 

@@ -1,7 +1,5 @@
 """Laws of boxes, over seeded random values."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

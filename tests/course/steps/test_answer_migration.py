@@ -1,7 +1,5 @@
 """A stored answer keeps its meaning when its question changes, or else it is dropped."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.course.steps.answer_migration import migrate_answer, outline

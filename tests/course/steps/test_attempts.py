@@ -1,7 +1,5 @@
 """A task on code judges the reader's attempts, and nothing else."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

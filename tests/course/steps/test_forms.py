@@ -1,7 +1,5 @@
 """Tests for the forms of questions, and for the replies that the browser chooses."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A card beside a lab judges what is on screen, and a question holds the animation back."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd

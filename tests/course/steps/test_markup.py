@@ -1,7 +1,5 @@
 """Tests for the marks in questions and tasks."""
 
-from __future__ import annotations
-
 from k8sedu.course.steps.markup import parts
 
 

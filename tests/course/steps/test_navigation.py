@@ -1,7 +1,5 @@
 """Tests for the order of the lessons in the course."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

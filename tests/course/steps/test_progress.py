@@ -1,7 +1,5 @@
 """Answers and solved tasks survive new wordings, and the progress of release 0.3.0 carries over."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

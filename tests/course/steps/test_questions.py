@@ -2,8 +2,6 @@
 answer is still there the next day.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests for a lesson that continues in a new kernel."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from types import SimpleNamespace

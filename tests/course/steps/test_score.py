@@ -1,7 +1,5 @@
 """Tests for the score: a lesson is finished by answers and solved tasks, not by running it."""
 
-from __future__ import annotations
-
 import json
 from itertools import product
 from pathlib import Path

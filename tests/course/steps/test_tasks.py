@@ -1,7 +1,5 @@
 """A task's verdict follows the current attempt, and its point is given once."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.course import lessons

@@ -1,7 +1,5 @@
 """A walkthrough in a lesson's source becomes an animation, a text in the notebook, and slides."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -2,8 +2,6 @@
 be read.
 """
 
-from __future__ import annotations
-
 import json
 import urllib.request
 from base64 import b64decode

@@ -1,7 +1,5 @@
 """Tests for writing a database file: reading it returns the same data, for any size."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -1,7 +1,5 @@
 """Tests for entries in the log, which are read back unchanged."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.etcd import commands

@@ -1,7 +1,5 @@
 """The state machine of one member: indexes, terms, revisions and the answers about leases."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.etcd.api import (

@@ -1,7 +1,5 @@
 """Run the named scenarios that were recorded with a real etcd, step by step."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import json
 import random
 import shutil
@@ -360,7 +358,7 @@ def write_until_dead(client: str, generator: random.Random, acknowledged: list[i
         number += 1
         try:
             answer = try_to_post(client, path, body)
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return
         acknowledged[0] = max(acknowledged[0], int(answer.get("header", {}).get("revision", 0)))
 

@@ -2,8 +2,6 @@
 member starts.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.etcd import specimens

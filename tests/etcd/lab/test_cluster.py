@@ -1,7 +1,5 @@
 """The lab on a cluster behaves alike in all its views."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import broken, said
 from support.running_labs import Reader, check_menus, check_session

@@ -1,7 +1,5 @@
 """Tests for the faults that each button of the lease lab adds. They all look at one run."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd

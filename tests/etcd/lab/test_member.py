@@ -1,7 +1,5 @@
 """Tests for the buttons of the member's lab. `test_cluster.py` covers what all views share."""
 
-from __future__ import annotations
-
 from support.picture_laws import said
 from support.running_labs import Reader, check_program
 

@@ -2,8 +2,6 @@
 same keys, revisions and errors.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from base64 import b64encode

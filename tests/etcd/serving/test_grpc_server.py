@@ -2,8 +2,6 @@
 real etcd.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path

@@ -2,8 +2,6 @@
 one revision.
 """
 
-from __future__ import annotations
-
 from k8sedu.etcd.sim import simulate
 from k8sedu.etcd.sim.experiments import keep_alive_cost, term_revision
 from k8sedu.sim.faults import request, timeout

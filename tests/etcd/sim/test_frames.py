@@ -1,7 +1,5 @@
 """A member's frame is continued after each write, and still equals the frame of its whole store."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

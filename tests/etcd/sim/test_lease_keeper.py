@@ -1,7 +1,5 @@
 """When a client gives up a lease."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd

@@ -1,7 +1,5 @@
 """KeepAlive and TimeToLive while the leader is missing."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd

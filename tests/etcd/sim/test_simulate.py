@@ -1,7 +1,5 @@
 """Tests for runs of a cluster: they are reproducible, keep acknowledged data, and can be forked."""
 
-from __future__ import annotations
-
 import random
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A cluster's run as the run of one store."""
 
-from __future__ import annotations
-
 from k8sedu import etcd
 from k8sedu.etcd.sim.store_run import store_run
 

@@ -1,7 +1,5 @@
 """A client's new watch does not depend on the watches that it had before."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd

@@ -1,7 +1,5 @@
 """Requests that wait for a leader, or for a restarted member."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd

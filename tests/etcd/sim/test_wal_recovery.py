@@ -2,8 +2,6 @@
 acknowledged entry.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.etcd.disk.wal import read

@@ -2,8 +2,6 @@
 crash, and which violations the checker finds.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

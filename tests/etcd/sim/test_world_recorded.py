@@ -1,7 +1,5 @@
 """The model's clients see what the clients of real clusters have seen under the same faults."""
 
-from __future__ import annotations
-
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The exact times and contents of a cluster's steps, on a network with a delay of 1 ms."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Requests during a transfer, or just after a lease has run out, and what the views say."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd

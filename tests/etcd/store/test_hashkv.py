@@ -1,7 +1,5 @@
 """Tests for the records that HashKV covers."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.etcd.api import KeyValue

@@ -1,7 +1,5 @@
 """Tests for the storage below the requests: options of writes, leases of keys, and restarts."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.etcd.api import KeyValue, PutRequest, RangeRequest, TxnRequest
@@ -104,7 +102,7 @@ def test_hash_and_compaction_reach_the_end_of_a_large_transaction() -> None:
     for last in "xy":
         store = Store()
         values = ["x"] * 127 + [last]
-        store.txn(TxnRequest((), tuple(map(PutRequest, keys, values))))
+        store.txn(TxnRequest((), tuple(map(PutRequest, keys, values, strict=False))))
         hashes.add(store.hash_kv().hash)
     assert len(hashes) == 2
     store.delete_range("k", "l")

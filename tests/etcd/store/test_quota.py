@@ -1,7 +1,5 @@
 """Tests for the size of a database, its quota, and the alarm."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.etcd.api import (

@@ -2,8 +2,6 @@
 the store.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.etcd.views.api_scene import CARD_WIDTH, Call, Card, api_scene

@@ -1,7 +1,5 @@
 """Who leads when, read from the steps of a run."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd

@@ -1,7 +1,5 @@
 """etcd's tables agree with the frames of generated runs."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the JSON form: requests are read back unchanged, and zero values are left out."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -2,8 +2,6 @@
 cost no points if they get in the way of an answer.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

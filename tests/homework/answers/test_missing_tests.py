@@ -1,7 +1,5 @@
 """A test that a notebook lacks sees the answer to its own question, and no other."""
 
-from __future__ import annotations
-
 import json
 from itertools import combinations
 

@@ -1,7 +1,5 @@
 """An author's model cannot answer for a student, and honest answers are not suspected."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

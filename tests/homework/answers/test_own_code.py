@@ -1,7 +1,5 @@
 """Tests for answers in code: code that works in Jupyter also works here, in whatever cell it is."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path

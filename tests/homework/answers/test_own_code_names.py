@@ -1,7 +1,5 @@
 """Tests for answers that use what the assignment's own cells define."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the code that the grader takes from a notebook, without a sandbox."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.answers.own_code import own_code, repair_own_code

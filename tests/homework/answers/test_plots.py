@@ -1,7 +1,5 @@
 """Tests for plots and other code that a person marks: the code arrives, with a picture."""
 
-from __future__ import annotations
-
 import json
 import sys
 from base64 import b64decode

@@ -2,8 +2,6 @@
 was saved, and no other notebook.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

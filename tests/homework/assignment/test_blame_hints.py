@@ -1,7 +1,5 @@
 """A hint appears only for a mistake that it describes, wherever a student reads it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The data of a check is the same value in the notebook, the stored result and the reports."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for `check` and `earned` in a notebook, and for judges."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import nbformat

@@ -1,7 +1,5 @@
 """Tests for data files and modules beside a notebook, from the release to the marks."""
 
-from __future__ import annotations
-
 import json
 import zipfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for a second notebook that a student hands in, and runs with `%run`."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

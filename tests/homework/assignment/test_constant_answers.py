@@ -2,8 +2,6 @@
 arguments.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.assignment.constant_answers import (

@@ -1,7 +1,5 @@
 """Tests for assignments that are written as a text: the example in the docs is one."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for what counts as equal: the notebook and the grader agree on each row of the tables."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, date, datetime, timedelta, timezone
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """Tests for the limits that an assignment sets."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

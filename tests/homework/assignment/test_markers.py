@@ -1,7 +1,5 @@
 """Tests for lines and metadata that only look like markers."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

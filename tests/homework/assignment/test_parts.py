@@ -1,7 +1,5 @@
 """`release --question` hands out a part of an assignment, which is graded like a whole one."""
 
-from __future__ import annotations
-
 import csv
 import json
 from pathlib import Path

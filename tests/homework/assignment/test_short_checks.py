@@ -1,7 +1,5 @@
 """A student's check cell has one line, which the notebook and the grader take for the original."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

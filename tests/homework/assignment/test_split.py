@@ -1,7 +1,5 @@
 """Tests for listing the checks of a test cell without a student's code."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.assignment.checking import Answer, check, earned

@@ -1,7 +1,5 @@
 """A picture block takes what the verbs return, and an untrusted notebook shows the result."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64decode

@@ -1,7 +1,5 @@
 """Tests for notebooks without answers: they run from top to bottom, and list the missing ones."""
 
-from __future__ import annotations
-
 import ast
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """`release` writes each student's values into the notebook, and grading still knows its cells."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Each judge of etcd commands accepts a right answer, and names the fault of a nearly right one."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.judges import etcd as judge

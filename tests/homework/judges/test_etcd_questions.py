@@ -1,7 +1,5 @@
 """The etcd assignment tells plausible wrong answers from unusual right ones."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from typing import Any

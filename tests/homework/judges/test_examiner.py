@@ -1,7 +1,5 @@
 """The model examines a function in the same way in a notebook, in the sandbox and on proxies."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

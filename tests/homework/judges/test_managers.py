@@ -1,7 +1,5 @@
 """Tests for the judges of placements and queues, on cells that can be checked by hand."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.judges import managers as judge

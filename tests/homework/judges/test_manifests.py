@@ -1,7 +1,5 @@
 """Tests for submitted manifests: which changes are allowed, and the messages for all others."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

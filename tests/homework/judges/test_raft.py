@@ -1,7 +1,5 @@
 """Each judge of a schedule changes its verdict at the one action that makes its property true."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.judges import raft as judge

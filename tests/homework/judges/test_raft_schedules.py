@@ -1,7 +1,5 @@
 """The judges of a question share the run of a schedule."""
 
-from __future__ import annotations
-
 from k8sedu.homework.judges.raft_questions import astray_checks, late_commit_checks
 from k8sedu.homework.judges.raft_schedules import play
 

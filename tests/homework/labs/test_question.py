@@ -1,7 +1,5 @@
 """The grade of a lab question is what the notebook's check said, whatever the answer's form."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Tests for what a student loses and reads when code loops, crashes or runs out of time."""
 
-from __future__ import annotations
-
 import os
 import sys
 from contextlib import closing

@@ -1,7 +1,5 @@
 """A correction counts for a weekly part, whether it is made in the whole or in the part."""
 
-from __future__ import annotations
-
 import csv
 import json
 import shutil

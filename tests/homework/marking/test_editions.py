@@ -1,7 +1,5 @@
 """Tests for an assignment that is corrected in the middle of the term."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

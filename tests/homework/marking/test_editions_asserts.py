@@ -1,7 +1,5 @@
 """A class keeps the meaning that `assert` had when it was released."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

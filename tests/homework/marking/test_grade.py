@@ -1,7 +1,5 @@
 """Tests for grading a class: no submission can stop it, and an interruption loses no results."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

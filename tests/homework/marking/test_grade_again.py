@@ -1,7 +1,5 @@
 """Which notebooks a second run of `grade` checks again. No notebook runs in these tests."""
 
-from __future__ import annotations
-
 from concurrent.futures import Executor, Future
 from datetime import UTC, datetime
 

@@ -2,8 +2,6 @@
 apply to that one.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import json

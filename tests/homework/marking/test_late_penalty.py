@@ -1,7 +1,5 @@
 """Tests for the penalty for late work, at the edges of its rule."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from typing import Any
 from zoneinfo import ZoneInfo

@@ -2,8 +2,6 @@
 again.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -1,7 +1,5 @@
 """Tests for points that a person sets, and for what remains of them after grading again."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the points that the values from the sandbox earn, in one run and in several."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

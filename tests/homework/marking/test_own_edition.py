@@ -1,7 +1,5 @@
 """Tests for a class whose students received different editions of an assignment."""
 
-from __future__ import annotations
-
 import csv
 import json
 import zipfile

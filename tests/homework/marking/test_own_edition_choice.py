@@ -1,7 +1,5 @@
 """Each notebook is graded by its own edition, and scaled to the class's maximum."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.marking.marking import Task

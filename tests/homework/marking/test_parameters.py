@@ -1,7 +1,5 @@
 """Each student gets their own parameters, and is graded with those that were released."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

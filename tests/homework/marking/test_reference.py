@@ -1,7 +1,5 @@
 """Tests for reference solutions: an assignment is released only if they pass its tests."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

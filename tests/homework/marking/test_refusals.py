@@ -1,7 +1,5 @@
 """The screen tells a student's work from the other notebooks of the course."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -2,8 +2,6 @@
 are never silently lost.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 from base64 import b64encode

@@ -1,7 +1,5 @@
 """Tests for the sums of a result: checks, written answers, a person's marks, penalty and bonus."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from k8sedu.homework.assignment.constant_answers import IGNORES_ARGUMENTS

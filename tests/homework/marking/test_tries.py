@@ -1,7 +1,5 @@
 """Tests for how the runs of a notebook are compared."""
 
-from __future__ import annotations
-
 from k8sedu.homework.marking.results import CheckResult, QuestionResult
 from k8sedu.homework.marking.tries import agree_in_visible_checks, merge_attempts, rank
 from k8sedu.homework.remarks import Kind, Remark

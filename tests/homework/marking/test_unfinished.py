@@ -1,7 +1,5 @@
 """Commands that read grades say when `grade` has not finished."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from pathlib import Path

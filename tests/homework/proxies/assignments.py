@@ -1,7 +1,5 @@
 """Small nbgrader assignments for the tests of this folder."""
 
-from __future__ import annotations
-
 from textwrap import dedent
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A test can run a student's SimPy process, and says where a copy may change its verdict."""
 
-from __future__ import annotations
-
 import gc
 
 import pytest

@@ -1,7 +1,5 @@
 """A student's code can neither read an expected value nor forge a result."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

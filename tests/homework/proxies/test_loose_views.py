@@ -1,7 +1,5 @@
 """The grader names each student whose verdict may depend on a copy, and nobody else."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.homework.proxies.assignments import assignment, faults, graded, points

@@ -1,7 +1,5 @@
 """Values leave the sandbox with their exact types."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter, OrderedDict, deque
 from datetime import UTC, date, datetime, timedelta

@@ -1,7 +1,5 @@
 """The grader and plain Python give the same verdict, or the grader says that they may not."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from random import Random

@@ -1,7 +1,5 @@
 """A test is ordinary Python: a right answer passes each form, and a wrong one fails it."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.marking.weak_tests import find_all_or_nothing_cells

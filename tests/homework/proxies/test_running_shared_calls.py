@@ -1,7 +1,5 @@
 """Checks whose judges have `shares_call` make one call, and lose nothing by it."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.homework.conftest import from_text, grade_answers

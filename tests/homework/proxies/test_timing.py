@@ -1,7 +1,5 @@
 """One mistake costs one question, and a busy machine costs none."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import count
 from unittest.mock import Mock, patch

@@ -1,7 +1,5 @@
 """Run the commands quickly: the real grader checks each distinct notebook only once."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.marking import workers

@@ -1,7 +1,5 @@
 """A small course in the current folder, which tests run through the commands."""
 
-from __future__ import annotations
-
 import csv
 import json
 import os

@@ -1,7 +1,5 @@
 """The facts of a small class, written down without running a notebook."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.homework.marking.results import CheckResult, ManualResult, QuestionResult, Result

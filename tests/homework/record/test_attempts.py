@@ -1,7 +1,5 @@
 """Which submission counts, and how late it is."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from zoneinfo import ZoneInfo
 
@@ -39,7 +37,7 @@ from tests.homework.record.sample_facts import (
 def test_the_latest_attempt_counts(days, counted):
     """Where times are equal or unknown, the order of recording decides."""
     facts = make_class()
-    facts.add(*map(make_attempt, "abc", days))
+    facts.add(*map(make_attempt, "abc", days, strict=False))
     assert choose_attempt(facts, "ada").digest == counted
     assert find_unusable_resubmission(facts, "ada") is None
 

@@ -1,7 +1,5 @@
 """A file that the grader refuses never displaces work, and never makes it late."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import zipfile

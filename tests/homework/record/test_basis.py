@@ -1,7 +1,5 @@
 """Which changes of an answer or a test unsettle a grader's decision."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 import pytest

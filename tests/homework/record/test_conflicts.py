@@ -1,7 +1,5 @@
 """If the platform's row and the counted attempt disagree, the grade is not exported."""
 
-from __future__ import annotations
-
 import csv
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The record survives other graders and damage, or says what is wrong with it."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -1,7 +1,5 @@
 """For whom a grader's points count, and for how long."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.marking.manual_points import HandError

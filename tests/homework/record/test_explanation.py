@@ -1,7 +1,5 @@
 """An explanation has each summand of a grade, and says of each fact whether it counts."""
 
-from __future__ import annotations
-
 from k8sedu.homework.record.decisions import accept_unchecked, set_date
 from k8sedu.homework.record.explanation import explain_grade
 from k8sedu.homework.record.facts import WHOLE_CLASS, Matter

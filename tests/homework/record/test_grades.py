@@ -1,7 +1,5 @@
 """Sequences of commands from a term, each with the grade that a teaching assistant expects."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

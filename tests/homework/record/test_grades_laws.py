@@ -7,8 +7,6 @@
 4. A file that the grader refuses changes no points. If it is the latest, the grade is unsettled.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

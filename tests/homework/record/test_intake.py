@@ -1,7 +1,5 @@
 """Which notebook counts for whom, after several downloads and class lists."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

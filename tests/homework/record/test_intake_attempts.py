@@ -1,7 +1,5 @@
 """A download adds each piece of work to the record once."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.record.attempts import choose_attempt

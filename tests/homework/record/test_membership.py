@@ -1,7 +1,5 @@
 """Students and groups keep their work when the class list changes."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.record.facts import LateRule, Policy

@@ -1,7 +1,5 @@
 """The results of releases that had no record keep their points."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

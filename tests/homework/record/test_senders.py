@@ -1,7 +1,5 @@
 """A submission belongs to whoever sent it, however the groups and the class list change."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

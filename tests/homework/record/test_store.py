@@ -1,7 +1,5 @@
 """A results folder returns what was written to it, by a program or by an earlier release."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from contextlib import closing

@@ -1,7 +1,5 @@
 """The columns of grades.csv."""
 
-from __future__ import annotations
-
 import csv
 
 from k8sedu.homework.marking.results import Change

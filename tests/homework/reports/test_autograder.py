@@ -2,8 +2,6 @@
 notebooks are equal.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import zipfile

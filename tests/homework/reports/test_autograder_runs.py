@@ -1,7 +1,5 @@
 """Tests for what the autograder does with a result. The marking itself is replaced."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

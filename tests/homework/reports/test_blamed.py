@@ -1,7 +1,5 @@
 """The report counts each mistake of a class once, for the rule that it breaks."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.assignment.assignment import load

@@ -2,8 +2,6 @@
 submitted file is lost.
 """
 
-from __future__ import annotations
-
 import io
 import tarfile
 import zipfile

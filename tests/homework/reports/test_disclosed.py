@@ -1,7 +1,5 @@
 """What feedback shows before the last deadline, after it, and with `reveal`."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 

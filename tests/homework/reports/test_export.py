@@ -1,7 +1,5 @@
 """Each platform gets the final points of the right students, and nothing hidden too early."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the feedback page, which explains missing points."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

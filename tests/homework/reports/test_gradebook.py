@@ -1,7 +1,5 @@
 """Tests for the points that go to nbgrader, with a mock. test_nbgrader.py uses the real one."""
 
-from __future__ import annotations
-
 import sys
 from collections import defaultdict
 from types import SimpleNamespace

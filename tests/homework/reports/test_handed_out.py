@@ -1,7 +1,5 @@
 """A second release does not silently replace notebooks that were handed out."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

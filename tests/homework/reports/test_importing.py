@@ -1,7 +1,5 @@
 """Notebooks of nbgrader and Otter-Grader are graded as they are, or after an import."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

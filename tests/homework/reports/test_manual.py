@@ -2,8 +2,6 @@
 the right students, or nothing changes.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -1,7 +1,5 @@
 """Tests for the mistakes that `release --check` finds in an assignment, each with its place."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """What students receive from a notebook for nbgrader or Otter, and what its author is told."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests for the report on a class: it summarises the results without names."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for the packages that an assignment needs on another machine."""
 
-from __future__ import annotations
-
 import zipfile
 from pathlib import Path
 

@@ -2,8 +2,6 @@
 name that the platform expects.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import zipfile

@@ -2,8 +2,6 @@
 kept.
 """
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for the comparison of submissions: only the students' own code counts, in any cell."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import inspect

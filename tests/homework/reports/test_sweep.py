@@ -1,7 +1,5 @@
 """Tests for the comparison of seeds: the same answer gets the same verdict for every student."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Tests for the trial of an assignment: it finds weaknesses of the checks before the class does."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

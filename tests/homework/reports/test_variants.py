@@ -1,7 +1,5 @@
 """Tests for variants of the homework: their rules differ, and the public solutions are wrong."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

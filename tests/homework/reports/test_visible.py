@@ -1,7 +1,5 @@
 """Tests for checking without Linux: `check` and `release` work on Windows and macOS, too."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

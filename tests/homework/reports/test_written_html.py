@@ -1,7 +1,5 @@
 """Tests for written answers on the feedback page: formatted, but never live HTML."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

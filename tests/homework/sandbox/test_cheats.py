@@ -7,8 +7,6 @@ WebAssembly gets only in `make nightly`. Those that aim at files, processes and 
 in `test_outside.py` and `sandbox/webassembly/test_deno.py`.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import pytest

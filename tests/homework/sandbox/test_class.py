@@ -1,7 +1,5 @@
 """Tests for a whole class: the choice of its sandbox, its order, and the time of one notebook."""
 
-from __future__ import annotations
-
 import io
 import json
 import random

@@ -1,7 +1,5 @@
 """No solution, judge or answer of a lesson can be read in a sandbox, under any of its paths."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

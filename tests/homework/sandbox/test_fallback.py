@@ -2,8 +2,6 @@
 child process makes this kernel respond as they do.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """What runs at home runs in every kind of sandbox, and a failure that a sandbox causes is named."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

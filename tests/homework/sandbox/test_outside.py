@@ -3,8 +3,6 @@
 Landlock runs twice: as this kernel has it, and with only the features of Linux 5.13.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import socket

@@ -1,7 +1,5 @@
 """Tests for jobs that start programs: the programs work, and the sandbox holds for them, too."""
 
-from __future__ import annotations
-
 import os
 import socket
 from pathlib import Path

@@ -5,8 +5,6 @@ on an old kernel.
 creates one. The tests run this checkout in it, whatever is installed there.
 """
 
-from __future__ import annotations
-
 import csv
 import json
 import os

@@ -2,8 +2,6 @@
 a result.
 """
 
-from __future__ import annotations
-
 import errno
 import json
 import os

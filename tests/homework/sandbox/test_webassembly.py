@@ -1,7 +1,5 @@
 """WebAssembly gives the same grades as the sandboxes of Linux, and names what it lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -138,6 +136,6 @@ def test_memory_outside_python_counts() -> None:
 def test_the_causes_that_linux_names_are_named() -> None:
     """Emscripten has other error numbers."""
     sources = ("open('/home/ada/rain.csv')", "open('large', 'wb').write(bytes(10**7))", "input()")
-    outcome = sandbox.run(Job(tuple(map(Cell, "abc", sources))), limits=PATIENT)
+    outcome = sandbox.run(Job(tuple(map(Cell, "abc", sources, strict=False))), limits=PATIENT)
     words = ("outside its own folder", "files_mb", "no keyboard")
     assert all(word in note for word, note in zip(words, outcome.notes, strict=True))

@@ -2,8 +2,6 @@
 check describes the mistake is model-labelled.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

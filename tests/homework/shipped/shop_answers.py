@@ -1,7 +1,5 @@
 """Wrong and unusual right answers to the homework `shop`, with the points that each must earn."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

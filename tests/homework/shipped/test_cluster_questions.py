@@ -1,7 +1,5 @@
 """What holds for every question on Kubernetes and resource managers."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -1,7 +1,5 @@
 """Tests for the homework on controllers: a search judges what a student's functions do."""
 
-from __future__ import annotations
-
 import json
 import runpy
 

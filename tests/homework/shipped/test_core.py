@@ -1,7 +1,5 @@
 """The homework for the core path: its source, and wrong and unusual right answers."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

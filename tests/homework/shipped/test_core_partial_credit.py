@@ -3,8 +3,6 @@
 Which family a script belongs to is model-labelled.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -2,8 +2,6 @@
 misconception loses exactly its points.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

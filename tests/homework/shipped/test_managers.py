@@ -2,8 +2,6 @@
 exactly its points.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -2,8 +2,6 @@
 misconception loses exactly its points.
 """
 
-from __future__ import annotations
-
 from itertools import zip_longest
 from typing import Any
 

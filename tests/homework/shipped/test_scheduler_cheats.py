@@ -2,8 +2,6 @@
 named.
 """
 
-from __future__ import annotations
-
 from itertools import zip_longest
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What students see of the assignments whose answers are searched or replayed."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

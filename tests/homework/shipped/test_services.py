@@ -2,8 +2,6 @@
 misconception loses exactly its points.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from itertools import zip_longest

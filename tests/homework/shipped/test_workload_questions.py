@@ -1,7 +1,5 @@
 """What the questions on Pods, scaling and workloads suggest, accept and show."""
 
-from __future__ import annotations
-
 import gzip
 import re
 from base64 import b64decode

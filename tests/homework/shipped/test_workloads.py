@@ -2,8 +2,6 @@
 misconception loses exactly its points.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import zip_longest
 from random import Random

@@ -1,7 +1,5 @@
 """Tests for the homework on two functions of Raft: the answers are compared with Figure 2."""
 
-from __future__ import annotations
-
 import json
 import runpy
 

@@ -1,7 +1,5 @@
 """Tests for class lists: the exports of all platforms and spreadsheets give the same class."""
 
-from __future__ import annotations
-
 import zipfile
 from pathlib import Path
 

@@ -2,8 +2,6 @@
 its student, or is reported, but never goes to another student.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Sequence
 from datetime import datetime

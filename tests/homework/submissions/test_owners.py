@@ -2,8 +2,6 @@
 anything is created or graded.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

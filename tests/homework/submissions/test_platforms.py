@@ -5,8 +5,6 @@ Each platform's files are as it writes them: the names in its archive, its class
 separator and language, and the columns that its import requires.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import json

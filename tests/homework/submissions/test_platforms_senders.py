@@ -1,7 +1,5 @@
 """Tests for the student and the time in a platform's download, which decide the late penalty."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.submissions.platforms import gradescope, sender

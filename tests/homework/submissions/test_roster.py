@@ -2,8 +2,6 @@
 whatever the platform calls the file.
 """
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any

@@ -2,8 +2,6 @@
 them as in the project's folder.
 """
 
-from __future__ import annotations
-
 import runpy
 from pathlib import Path
 

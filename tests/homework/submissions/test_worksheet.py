@@ -4,8 +4,6 @@ The layout is that of mod/assign/gradingtable.php, and the dates have the forms 
 language packs. No file here comes from a running Moodle.
 """
 
-from __future__ import annotations
-
 import csv
 from pathlib import Path
 from string import ascii_letters

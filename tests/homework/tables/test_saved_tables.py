@@ -1,7 +1,5 @@
 """Tests for tables in code pages: the names are right, and a guess is never silent."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from unicodedata import normalize
 

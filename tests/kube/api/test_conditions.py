@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.kube.api.conditions import condition_of, is_true, with_condition
 from k8sedu.kube.api.objects.meta import Condition
 

@@ -2,8 +2,6 @@
 provide.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.manifest import ManifestError, load

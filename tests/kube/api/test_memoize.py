@@ -1,7 +1,5 @@
 """Tests for memoized properties: each belongs to one value, and is not part of it."""
 
-from __future__ import annotations
-
 import copy
 import pickle
 

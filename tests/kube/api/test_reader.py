@@ -1,7 +1,5 @@
 """All commands and simulations read the same manifests, and never contradict each other."""
 
-from __future__ import annotations
-
 import json
 import warnings
 

@@ -1,7 +1,5 @@
 """Tests for the list of all resources."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.fields import defaults_of

@@ -1,7 +1,5 @@
 """Tests for the time zones of CronJobs, with the responses of kube-apiserver 1.34.3."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.objects import CronJob

@@ -1,7 +1,5 @@
 """Objects for admission tests: Pods with resource requests, in memory or on an API server."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 from typing import Any

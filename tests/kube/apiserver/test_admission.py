@@ -2,8 +2,6 @@
 server uses it.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -4,8 +4,6 @@ The first line of the recording has a schema and an object. Each other line has 
 its own schema and value, and the errors for the `definition` or the `object`, if there were any.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

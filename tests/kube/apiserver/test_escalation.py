@@ -2,8 +2,6 @@
 messages are those of kube-apiserver 1.34.
 """
 
-from __future__ import annotations
-
 import json
 from random import Random
 from typing import Any

@@ -2,8 +2,6 @@
 used once.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

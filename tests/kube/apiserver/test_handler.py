@@ -1,7 +1,5 @@
 """The rules of the handler apply to the kubectl of the lessons, and to requests over HTTP."""
 
-from __future__ import annotations
-
 import json
 import sys
 from random import Random

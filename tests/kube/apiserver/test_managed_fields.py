@@ -1,7 +1,5 @@
 """Tests for server-side apply. The expected values are responses of kube-apiserver 1.34."""
 
-from __future__ import annotations
-
 import json
 from random import Random
 from typing import Any

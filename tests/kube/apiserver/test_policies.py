@@ -1,7 +1,5 @@
 """Tests for admission policies and for the rules of custom resources."""
 
-from __future__ import annotations
-
 import base64
 import json
 import sys

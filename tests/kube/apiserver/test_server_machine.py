@@ -1,7 +1,5 @@
 """Compare the API server with a simple model of fifty lines that stores every past state."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.kube.api.objects import ConfigMap, Node
 from k8sedu.kube.apiserver.storage import Storage, encode
 

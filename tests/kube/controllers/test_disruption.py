@@ -2,8 +2,6 @@
 that must remain.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from random import Random

@@ -1,7 +1,5 @@
 """Tests for the deletion of a namespace, which is removed after its contents."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -2,8 +2,6 @@
 others.
 """
 
-from __future__ import annotations
-
 from random import Random
 from types import SimpleNamespace
 

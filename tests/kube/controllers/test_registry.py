@@ -1,7 +1,5 @@
 """Tests for the list of all controllers."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

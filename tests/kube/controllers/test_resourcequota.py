@@ -1,7 +1,5 @@
 """Tests for the controller that counts the usage of quotas."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.objects import ResourceQuota

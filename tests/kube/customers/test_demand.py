@@ -1,7 +1,5 @@
 """The line `customers to`: its syntax, its limits, and the arrivals that it asks for."""
 
-from __future__ import annotations
-
 import math
 from itertools import pairwise
 from random import Random

@@ -3,8 +3,6 @@
 The expected outputs are those of BusyBox 1.36, redis-cli 7 and agnhost 2.53.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from random import Random
 from typing import Any

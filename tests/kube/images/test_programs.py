@@ -2,8 +2,6 @@
 termination message if its Pod requests one.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube import kubelet

@@ -1,7 +1,5 @@
 """The built-in kubectl chooses the version of a custom resource as the real one does."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for `--as`: a user can do exactly what their roles allow."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.apiserver import ApiServer

@@ -1,7 +1,5 @@
 """Tests for kubectl as a whole: it reads a line and returns only its output."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import NoReturn, cast
 

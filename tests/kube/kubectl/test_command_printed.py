@@ -1,7 +1,5 @@
 """Compare kubectl's output for the objects of a real cluster with that of the real one."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from random import Random

@@ -2,8 +2,6 @@
 each other and with those of the real kubectl for a real cluster.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for commands that need a container: they print what is inside, or why they cannot."""
 
-from __future__ import annotations
-
 from functools import cache
 from random import Random
 

@@ -1,7 +1,5 @@
 """Tests for `kubectl describe`, compared with version 1.34.3 for the same objects."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

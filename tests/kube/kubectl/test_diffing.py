@@ -1,7 +1,5 @@
 """Tests for `kubectl diff`, beyond the recorded sessions."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.api.examples import DEPLOYMENT

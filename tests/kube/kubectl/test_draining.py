@@ -1,7 +1,5 @@
 """Tests for `kubectl drain`: what prevents it, what it waits for, and which Pods it ignores."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

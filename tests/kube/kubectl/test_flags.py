@@ -1,7 +1,5 @@
 """Tests for command lines, as a shell and pflag parse them."""
 
-from __future__ import annotations
-
 import shlex
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for `-o go-template`, compared with kubectl 1.35.2."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.errors import CommandError

@@ -1,7 +1,5 @@
 """The built-in kubectl says where its commands and flags differ from those of the real one."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from random import Random

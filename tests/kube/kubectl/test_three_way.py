@@ -1,7 +1,5 @@
 """Tests for the patch that `apply` sends."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

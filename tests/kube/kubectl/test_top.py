@@ -2,8 +2,6 @@
 none.
 """
 
-from __future__ import annotations
-
 from random import Random
 from types import SimpleNamespace
 from typing import Any

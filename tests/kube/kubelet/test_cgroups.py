@@ -1,7 +1,5 @@
 """Tests for resource limits: which containers are throttled, and which are killed first."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

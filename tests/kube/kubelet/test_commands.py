@@ -2,8 +2,6 @@
 there.
 """
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from typing import Any

@@ -2,8 +2,6 @@
 and a restart does not free the space of a volume.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube import kubelet

@@ -1,7 +1,5 @@
 """Tests for the kubelet's messages: a view can derive the cause from an event."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.objects.pod import Pod

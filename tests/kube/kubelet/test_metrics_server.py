@@ -1,7 +1,5 @@
 """Tests for metrics-server, which computes usage from two readings of the same run."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.controllers.runtime.metrics import MetricsError

@@ -1,7 +1,5 @@
 """Tests for the phase of a Pod, which depends only on its containers and the restart policy."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests for a node whose Pods share the memory: a Pod within its request is evicted last."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests for probes: the result changes after enough equal results in a row."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for the ports that the settings of an unknown program suggest."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

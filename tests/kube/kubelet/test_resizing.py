@@ -2,8 +2,6 @@
 and a Pod never gets more than the node has.
 """
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from typing import Any

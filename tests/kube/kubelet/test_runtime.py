@@ -1,7 +1,5 @@
 """Tests for the container runtime: the containers of a Pod share an IP address."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

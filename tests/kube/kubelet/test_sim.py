@@ -2,8 +2,6 @@
 the state of the runtime.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the film of one node: every step has a caption, and all text is readable."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Tests for volumes: written data exists as long as its volume."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The pictures that a lab shows instead of the cluster follow its commands, and change no run."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """`run.explain` on a cluster names the true cause, and blames no other line."""
 
-from __future__ import annotations
-
 import json
 
 import pytest
@@ -92,7 +90,7 @@ def test_an_obstacle_is_that_of_the_moment():
     """The selector is wrong only for a while."""
     patch = "at {}s patch svc web -p '{}'"
     selectors = (json.dumps({"spec": {"selector": {"app": app}}}) for app in ("wbe", "web"))
-    run = run_cluster(list(map(patch.format, (4, 8), selectors)), requests_per_s=0)
+    run = run_cluster(list(map(patch.format, (4, 8), selectors, strict=False)), requests_per_s=0)
     assert "it needs app=wbe" in repr(run.explain("svc/web", at="6s"))
     assert not run.explain("svc/web").causes
 

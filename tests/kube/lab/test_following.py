@@ -1,7 +1,5 @@
 """The pictures of one Pod have the numbers of the run, and name the cause of its trouble."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache
 from pathlib import Path

@@ -2,8 +2,6 @@
 and redone.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -2,8 +2,6 @@
 that is continued, are those that are simulated and drawn from the start.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

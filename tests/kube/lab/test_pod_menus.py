@@ -1,7 +1,5 @@
 """Each thing in the Pod lab offers the lines that fit its state, and an explanation."""
 
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import pytest

@@ -1,7 +1,5 @@
 """The probe settings of the Pod lab edit the manifest, and nothing else in it."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import kube

@@ -2,8 +2,6 @@
 what follows.
 """
 
-from __future__ import annotations
-
 from k8sedu import kube
 from k8sedu.stage.widgets.explore import Event
 

@@ -2,8 +2,6 @@
 the viewer's position.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import threading

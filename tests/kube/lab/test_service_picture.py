@@ -1,7 +1,5 @@
 """The picture of a Service in a cluster has the numbers of the run, and says why it fails."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """`run.lab("shop")` on a cluster and on a Service."""
 
-from __future__ import annotations
-
 import pytest
 from support.running_labs import Reader, check_menus, check_session, list_past
 from support.shop_labs import CUSTOMERS, MANIFEST, run_cluster_shop, run_service_shop

@@ -1,7 +1,5 @@
 """Controls and "Edit the manifest" change the real fields of a cluster's objects."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 from hypothesis import given, settings

@@ -1,7 +1,5 @@
 """Tests that a check claims only what is true, and that unusual right answers pass."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import kube

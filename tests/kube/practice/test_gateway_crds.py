@@ -1,7 +1,5 @@
 """Tests that the abridged CRDs reject the usual mistakes, and print the real columns."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.practice.catalog import summary_of

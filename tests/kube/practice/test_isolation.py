@@ -1,7 +1,5 @@
 """Tests that the tasks about NetworkPolicies mean "only" and "cannot" exactly."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

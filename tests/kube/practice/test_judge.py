@@ -1,7 +1,5 @@
 """Tests for the files of a task: which ones the student gets, and which ones the judge uses."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import kube

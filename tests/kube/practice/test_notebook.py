@@ -1,7 +1,5 @@
 """The lab of a practice task shows the symptoms, and leaves the causes to kubectl."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import said
 

@@ -1,7 +1,5 @@
 """Tests for the permissions of a user, which come from all rules that apply to the user."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import kube

@@ -1,7 +1,5 @@
 """Tests for tasks whose real programs are missing, and for the environment of these programs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the tasks that need real programs: mistakes fail, and unusual right answers pass."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Tests for the matching rules of Ingresses and HTTPRoutes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from fractions import Fraction
 from typing import Any

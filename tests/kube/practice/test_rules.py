@@ -1,7 +1,5 @@
 """Tests for the ground rules."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import kube

@@ -1,7 +1,5 @@
 """Tests for the solution that a student reads."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

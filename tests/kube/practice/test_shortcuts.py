@@ -1,7 +1,5 @@
 """Tests for the generic shortcuts: none passes a built-in task, and they expose a weak one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Tests for the practice tasks: the solution passes, and nothing else that people try does."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

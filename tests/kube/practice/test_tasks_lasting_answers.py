@@ -1,7 +1,5 @@
 """Tests for answers that only look right at the moment of the check, and for their right twins."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for lazy or harmful answers to single tasks, and for right ones that are easy to refuse."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for tasks that ask for a manifest: answers unlike the model solution are judged fairly."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

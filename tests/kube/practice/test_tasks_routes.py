@@ -1,7 +1,5 @@
 """Tests that the tasks about Ingresses and HTTPRoutes judge every request, not only a few."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that the tasks about Services, DNS and ports refuse answers that only look right."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Tests for answers that reach the goal but do harm on the way or later, and their right twins."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 

@@ -1,7 +1,5 @@
 """Tests that a few examples stand for all labels."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import product
 from random import Random

@@ -1,7 +1,5 @@
 """Shared fixtures for all modes: a small cluster, and the recordings of the real kube-proxy."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from pathlib import Path

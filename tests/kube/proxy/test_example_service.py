@@ -1,7 +1,5 @@
 """Tests for the addresses that runs and their pictures share, and for the client outside."""
 
-from __future__ import annotations
-
 from k8sedu.kube.proxy import run_scenario, simulate
 from k8sedu.kube.proxy.example_service import addresses_on
 from k8sedu.kube.proxy.sim import scenario_of

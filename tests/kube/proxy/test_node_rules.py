@@ -1,7 +1,5 @@
 """Rules of Service routing that the kernel modes share, each with one Service and a few packets."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

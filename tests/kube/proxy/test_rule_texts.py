@@ -1,7 +1,5 @@
 """Tests for the text of rules."""
 
-from __future__ import annotations
-
 from k8sedu.kube.proxy.rule_texts import NO_ENDPOINTS, NO_LOCAL_ENDPOINTS, has_comment
 
 RULE = '-A KUBE-SERVICES -d 10.96.0.7/32 -m comment --comment "{}" -j REJECT'

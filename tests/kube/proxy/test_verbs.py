@@ -1,7 +1,5 @@
 """Tests for a Service's scripts, manifests and verbs."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import matplotlib.pyplot as plt

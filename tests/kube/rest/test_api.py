@@ -1,7 +1,5 @@
 """Tests for the REST API: status codes, formats, field managers, dry runs and watches."""
 
-from __future__ import annotations
-
 import json
 from random import Random
 from typing import Any

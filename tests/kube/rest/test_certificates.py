@@ -1,7 +1,5 @@
 """Tests for keys and certificates, including those that release 0.3.0 issued."""
 
-from __future__ import annotations
-
 import ssl
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests for tokens of service accounts and certificates of users."""
 
-from __future__ import annotations
-
 import base64
 import json
 from random import Random

@@ -1,7 +1,5 @@
 """Tests for discovery with definitions that have several versions, in groups that interleave."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from random import Random

@@ -1,7 +1,5 @@
 """Tests for the descriptions that `kubectl explain` prints."""
 
-from __future__ import annotations
-
 from k8sedu.kube.api.schema.table import fields
 from k8sedu.kube.rest.explained import TABLE, describe_api_field
 

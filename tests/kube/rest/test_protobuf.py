@@ -1,7 +1,5 @@
 """Tests for reading protobuf: kubectl's binary messages give the same objects as its JSON."""
 
-from __future__ import annotations
-
 import base64
 import json
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for a simulated shell session."""
 
-from __future__ import annotations
-
 from k8sedu.kube.images.inside import Output, Written
 from k8sedu.kube.rest.terminal import Terminal
 

@@ -2,8 +2,6 @@
 ended, and preemption is only planned.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube import scheduler

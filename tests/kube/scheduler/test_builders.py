@@ -1,7 +1,5 @@
 """Tests for the builder functions: they return the same objects as the API server stores."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.objects import Node, Pod

@@ -1,7 +1,5 @@
 """Each invariant accepts a correct run, and reports a planted violation."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.objects import Pod

@@ -1,7 +1,5 @@
 """Tests for messages, which equal those of the real scheduler word by word."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

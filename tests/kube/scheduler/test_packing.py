@@ -1,7 +1,5 @@
 """Tests for kube-scheduler's scores as packing policies."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -6,8 +6,6 @@ Runs with frames check every invariant after each step, so a run that ends witho
 already a test.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

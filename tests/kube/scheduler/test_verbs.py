@@ -1,7 +1,5 @@
 """Tests for the verbs of both schedulers, which share their table, graph and chart."""
 
-from __future__ import annotations
-
 from functools import cache
 from inspect import signature
 from pathlib import Path

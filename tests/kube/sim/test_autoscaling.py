@@ -1,7 +1,5 @@
 """Tests for an autoscaler without a simulated cluster."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests for `requests to` at each Pod, and its comparison with `customers to`."""
 
-from __future__ import annotations
-
 import json
 from statistics import mean
 from typing import Any

@@ -1,7 +1,5 @@
 """A brief run ends as the complete run of the same cluster does."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

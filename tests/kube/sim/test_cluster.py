@@ -2,8 +2,6 @@
 meantime.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 from pathlib import Path
 from typing import Any

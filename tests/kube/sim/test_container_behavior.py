@@ -2,8 +2,6 @@
 and the rule for unknown ones.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 from typing import Any

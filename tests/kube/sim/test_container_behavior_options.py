@@ -1,7 +1,5 @@
 """Tests for the options of the programs in a served cluster: each one works or causes a notice."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """The lines that crash or hang the containers of one Pod."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import kube

@@ -3,8 +3,6 @@
 Hosts outside the cluster are only modeled, so no test opens a connection.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 Source: M. Harchol-Balter, "Performance Modeling and Design of Computer Systems", chapters 13, 14.
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from statistics import mean
@@ -124,7 +122,7 @@ def test_two_designs_meet_the_same_work():
     """With enough Pods, few customers wait, so their latency is their work in both runs."""
     random = list_latencies_ms(run_service("2/s", pods=10))
     in_turn = list_latencies_ms(run_service("2/s", pods=20, mode="ipvs"))
-    assert sum(map(math.isclose, random, in_turn)) >= 0.95 * len(random) > 50
+    assert sum(map(math.isclose, random, in_turn, strict=False)) >= 0.95 * len(random) > 50
 
 
 @SIMULATORS

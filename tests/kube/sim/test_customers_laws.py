@@ -1,7 +1,5 @@
 """What holds for a cluster's customers under any script, and however the run is reached."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter, defaultdict
 from unittest.mock import patch

@@ -2,8 +2,6 @@
 data of the previous one.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Which Pod a cluster's customers reach, and what they notice if they reach none."""
 
-from __future__ import annotations
-
 import pytest
 from support.queue_shops import (
     WEB,

@@ -1,7 +1,5 @@
 """Tests for faults: each is one value that provides both its line and its caption."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import kube

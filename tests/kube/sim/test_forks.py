@@ -1,7 +1,5 @@
 """A cluster takes a script like the other models, and its runs have `fork` and `lab`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -2,8 +2,6 @@
 its rules does.
 """
 
-from __future__ import annotations
-
 import pytest
 from support.user_commands import FILES, run_random_session
 

@@ -1,7 +1,5 @@
 """Tests for the kubelet of one node in a simulated cluster."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import kube

@@ -1,7 +1,5 @@
 """The record of a cluster's script is true, and the pictures follow it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for a cluster that runs in several steps: the result is the same as in one run."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import kube

@@ -2,8 +2,6 @@
 them, too.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

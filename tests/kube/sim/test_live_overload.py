@@ -2,8 +2,6 @@
 line makes it hang.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The served cluster answers as a cluster with a real node did, or says that it does not know."""
 
-from __future__ import annotations
-
 import pytest
 from recorded.real_node import FOLDER, differences, read_sessions
 

@@ -1,7 +1,5 @@
 """Tests for requests and the Pods that serve them."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

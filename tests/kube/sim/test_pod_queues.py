@@ -1,7 +1,5 @@
 """A queue follows its container: probes, restarts, drains, hangs, speed, metrics and `curl`."""
 
-from __future__ import annotations
-
 import re
 from statistics import mean
 

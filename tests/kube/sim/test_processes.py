@@ -1,7 +1,5 @@
 """Users' SimPy processes in a cluster and in the run of a Service."""
 
-from __future__ import annotations
-
 import warnings
 from collections import Counter
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """One queue on its own, against a twin that works through each microsecond."""
 
-from __future__ import annotations
-
 from heapq import heappop, heappush
 from itertools import count
 

@@ -2,8 +2,6 @@
 desired one.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

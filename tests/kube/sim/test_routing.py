@@ -1,7 +1,5 @@
 """Tests that the clients of a simulated cluster go where the rules of kube-proxy lead."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from itertools import product

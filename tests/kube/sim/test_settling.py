@@ -1,7 +1,5 @@
 """With `settle=True`, a run lasts as long as its Pods need, and no longer."""
 
-from __future__ import annotations
-
 import pytest
 from support.applications import SHOP
 

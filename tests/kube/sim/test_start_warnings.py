@@ -1,7 +1,5 @@
 """Tests for the warnings that announce how a served cluster will start a manifest's containers."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -2,8 +2,6 @@
 requests.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -2,8 +2,6 @@
 Pod.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

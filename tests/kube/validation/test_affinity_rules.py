@@ -1,7 +1,5 @@
 """Tests for affinity in a Pod: invalid rules are rejected with the API server's message."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the order of several errors, which is that of kube-apiserver 1.34."""
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects import CronJob
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.validation import problems_of

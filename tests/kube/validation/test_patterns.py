@@ -1,7 +1,5 @@
 """Tests for Go's regular expressions where RE2 is missing. With RE2, see `test_crd_rules`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 

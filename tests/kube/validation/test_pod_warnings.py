@@ -1,7 +1,5 @@
 """Tests for warnings about valid but probably unintended settings of a Pod."""
 
-from __future__ import annotations
-
 from json import dumps
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests for probes and hooks: invalid ones are rejected with the API server's message."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the usage that counts towards a quota."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

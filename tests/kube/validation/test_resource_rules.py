@@ -1,7 +1,5 @@
 """Tests for valid resource names and amounts in containers, quotas and LimitRanges."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

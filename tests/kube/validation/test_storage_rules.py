@@ -1,7 +1,5 @@
 """Tests for the validation of PVCs, volumes and StorageClasses."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

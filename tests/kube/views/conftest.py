@@ -1,7 +1,5 @@
 """Shared fixtures for the views: runs of a whole cluster."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -2,8 +2,6 @@
 everything is inside the picture.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu import kube

@@ -1,7 +1,5 @@
 """Tests for the table that defines how a Pod, a node and a message look."""
 
-from __future__ import annotations
-
 import ast
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for the diagram of objects."""
 
-from __future__ import annotations
-
 import pytest
 from matplotlib.patches import FancyBboxPatch
 

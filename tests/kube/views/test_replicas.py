@@ -2,8 +2,6 @@
 place.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 from support.legibility import unreadable

@@ -1,7 +1,5 @@
 """Tests for the pictures of an autoscaler: they match the run, in both languages."""
 
-from __future__ import annotations
-
 from itertools import groupby
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the chart that shows a new Pod's way as stairs."""
 
-from __future__ import annotations
-
 import pytest
 from kube.views.conftest import WEB
 

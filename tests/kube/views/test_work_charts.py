@@ -1,7 +1,5 @@
 """Tests for the charts of DaemonSets and Jobs."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import kube

@@ -1,7 +1,5 @@
 """Each broadcast keeps its own guarantee, and not the next stronger one."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import protocol

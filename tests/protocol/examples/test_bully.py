@@ -1,7 +1,5 @@
 """The Bully election picks the highest node, and is not safe in a partition."""
 
-from __future__ import annotations
-
 from k8sedu import protocol
 from k8sedu.protocol.examples import bully
 

@@ -1,7 +1,5 @@
 """Causal broadcast orders a message after its causes, and leaves concurrent ones unordered."""
 
-from __future__ import annotations
-
 from k8sedu import protocol
 from k8sedu.protocol.examples import causal
 

@@ -1,7 +1,5 @@
 """Lamport and vector clocks order the events of a run."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import protocol

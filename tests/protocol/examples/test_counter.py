@@ -1,7 +1,5 @@
 """The replicated counter converges, whatever the network does to the order of its messages."""
 
-from __future__ import annotations
-
 from k8sedu import protocol
 from k8sedu.protocol.examples import counter
 

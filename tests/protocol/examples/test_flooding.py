@@ -1,7 +1,5 @@
 """Flooding needs one round more than there are crashes."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import protocol

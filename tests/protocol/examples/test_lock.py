@@ -1,7 +1,5 @@
 """A lock with a lease is safe only with fencing tokens."""
 
-from __future__ import annotations
-
 from k8sedu import protocol
 from k8sedu.protocol.examples import lock
 

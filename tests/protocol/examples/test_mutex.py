@@ -1,7 +1,5 @@
 """Ricart-Agrawala lets every process in, one at a time, unless one of them crashes."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import protocol

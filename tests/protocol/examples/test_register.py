@@ -1,7 +1,5 @@
 """Overlapping quorums find a completed write, and a write-back makes the reads linearizable."""
 
-from __future__ import annotations
-
 from k8sedu import protocol
 from k8sedu.protocol.examples import register
 

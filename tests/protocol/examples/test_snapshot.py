@@ -1,7 +1,5 @@
 """The Chandy-Lamport snapshot is right if the channels keep their order, and only then."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import protocol

@@ -1,7 +1,5 @@
 """The timed simulation keeps time, and each fault does what its line says."""
 
-from __future__ import annotations
-
 import pytest
 from click.testing import CliRunner
 

@@ -1,7 +1,5 @@
 """The animation of a protocol is legible, and its cards, arrows and captions agree with the run."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 from functools import cache

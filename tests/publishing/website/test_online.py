@@ -1,7 +1,5 @@
 """Tests for the links to Google Colab and Binder."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from k8sedu.host.files import write_whole

@@ -1,7 +1,5 @@
 """Tests for a vote in class: each phone has one vote, and only valid votes count."""
 
-from __future__ import annotations
-
 import json
 import socket
 from collections.abc import Iterator

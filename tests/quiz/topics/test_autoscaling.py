@@ -1,7 +1,5 @@
 """The quiz on autoscaling, against the rules in Kubernetes' documentation."""
 
-from __future__ import annotations
-
 import re
 from fractions import Fraction
 from math import ceil

@@ -1,7 +1,5 @@
 """The quiz on rolling updates, against the rules in Kubernetes' documentation and whole runs."""
 
-from __future__ import annotations
-
 import json
 from fractions import Fraction
 from math import ceil, floor

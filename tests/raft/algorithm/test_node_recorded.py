@@ -1,7 +1,5 @@
 """With `Config.etcd()`, a server goes through the same states as in etcd's Raft library."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

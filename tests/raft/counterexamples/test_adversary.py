@@ -1,7 +1,5 @@
 """Tests for the adversary: its random schedules are varied, reproducible and valid."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the conversion of a schedule to a trace that every view can show."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.raft.algorithm.rules import Rules

@@ -2,8 +2,6 @@
 enabled.
 """
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from types import SimpleNamespace

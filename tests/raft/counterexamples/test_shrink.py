@@ -2,8 +2,6 @@
 action is necessary.
 """
 
-from __future__ import annotations
-
 from itertools import combinations
 
 import pytest

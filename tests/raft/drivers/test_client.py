@@ -1,7 +1,5 @@
 """Tests for clients and their sessions."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.raft.drivers.client import ClientSessions

@@ -1,7 +1,5 @@
 """What each action on a group returns, and what its listener hears."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

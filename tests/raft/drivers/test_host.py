@@ -1,7 +1,5 @@
 """Tests for the host of one server: what its disk stores, and when it responds to clients."""
 
-from __future__ import annotations
-
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Entry, Snapshot
 from k8sedu.raft.algorithm.ready import Read, Ready

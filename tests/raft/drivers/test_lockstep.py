@@ -1,7 +1,5 @@
 """Laws of replication in lockstep: it leaves every server as the messages would."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

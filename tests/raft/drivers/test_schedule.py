@@ -1,7 +1,5 @@
 """Tests for actions and schedules as text."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.raft.drivers.schedule import (

@@ -2,8 +2,6 @@
 saved frames.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.raft.algorithm.messages import Entry

@@ -2,8 +2,6 @@
 version that checks all of them.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

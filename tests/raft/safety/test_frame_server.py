@@ -2,8 +2,6 @@
 live ones.
 """
 
-from __future__ import annotations
-
 from k8sedu.raft.counterexamples.schedule_trace import record_schedule
 from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.safety.frame_server import FrameServer, changed_servers

@@ -1,7 +1,5 @@
 """Tests for the history of a run, and for finding new entries in a log."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

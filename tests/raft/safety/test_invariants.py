@@ -2,8 +2,6 @@
 reports a correct group.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.raft.algorithm.messages import Entry

@@ -1,7 +1,5 @@
 """Tests for clients: their responses are the same as from a single store."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import raft

@@ -2,8 +2,6 @@
 that is simulated from time 0.
 """
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Tests for faults: each has the effect that its name describes."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import raft

@@ -1,7 +1,5 @@
 """Tests for forks: the past is the same, and the future may differ."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, note, settings
 from hypothesis import strategies as st

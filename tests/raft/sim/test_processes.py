@@ -1,7 +1,5 @@
 """Users' SimPy processes in runs of Raft and etcd."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 from random import Random

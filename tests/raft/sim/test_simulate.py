@@ -1,7 +1,5 @@
 """Tests for `raft.simulate`, which hold for every seed."""
 
-from __future__ import annotations
-
 import pickle
 from pathlib import Path
 

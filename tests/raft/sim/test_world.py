@@ -1,7 +1,5 @@
 """The exact times of messages, disk writes and timers, on a network with a delay of 1 ms."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for invalid input: the error contains the value and what was expected."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

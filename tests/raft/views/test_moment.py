@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.raft.algorithm.messages import Entry, Message
 from k8sedu.raft.frames import message_frame
 from k8sedu.raft.sim import simulate

@@ -1,7 +1,5 @@
 """Raft's tables agree with the frames of generated runs."""
 
-from __future__ import annotations
-
 import pytest
 from support.table_laws import SEEDS, draw_script, list_lasting_steps, read_rows
 

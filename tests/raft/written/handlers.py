@@ -2,8 +2,6 @@
 ones.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 VOTE = """

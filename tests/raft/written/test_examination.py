@@ -1,7 +1,5 @@
 """Tests for the examination of functions that a student has written."""
 
-from __future__ import annotations
-
 import pytest
 from raft.written.handlers import APPEND, STALE, VOTE, changed, defined
 

@@ -1,7 +1,5 @@
 """Tests for the situations: they expose every wrong handler, and no right one."""
 
-from __future__ import annotations
-
 import pytest
 from raft.written.handlers import APPEND, RIGHT, VOTE, WRONG_APPENDS, WRONG_VOTES, changed, defined
 

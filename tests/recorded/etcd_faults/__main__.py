@@ -1,7 +1,5 @@
 """The command line: `PYTHONPATH=tests python -m recorded.etcd_faults --help`."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from pathlib import Path

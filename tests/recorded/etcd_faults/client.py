@@ -4,8 +4,6 @@ Like the model's client, it sends one request at a time, and moves to the next m
 timeout. `keep` starts `etcdctl lease keep-alive`, so that etcd's own client renews the lease.
 """
 
-from __future__ import annotations
-
 import asyncio
 import subprocess
 import time

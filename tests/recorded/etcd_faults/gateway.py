@@ -3,8 +3,6 @@
 Closing the connection cancels a request, as a deadline does in gRPC.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from base64 import b64decode, b64encode

@@ -4,8 +4,6 @@ Peers reach each member through a proxy, which discards the bytes on a link that
 connection has a gap, so the proxy closes it when the link heals.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 import socket

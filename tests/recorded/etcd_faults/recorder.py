@@ -9,8 +9,6 @@ Left out: roles such as `leader`; partitions of clients; membership; clients tha
 faults and settings of disks, clocks and single messages.
 """
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import time

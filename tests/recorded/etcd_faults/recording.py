@@ -4,8 +4,6 @@ Every answer, every watch event and the last revision are compared; times are no
 and races are random on both sides, so a recording agrees if one of `SEEDS` reproduces all of it.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterable, Mapping

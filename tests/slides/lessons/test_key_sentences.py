@@ -1,7 +1,5 @@
 """Which words of a lesson reach its slides."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.slides.lessons.key_sentences import (

@@ -1,7 +1,5 @@
 """Tests for what a lesson puts on its slides. Its cells run in this process, without a kernel."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest

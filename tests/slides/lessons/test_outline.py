@@ -1,7 +1,5 @@
 """The rules of a lecture over all lessons, without running them; `make nightly` builds them."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

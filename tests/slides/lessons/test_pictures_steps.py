@@ -1,7 +1,5 @@
 """Which steps of a lesson's animation its slide shows."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import make_film
 

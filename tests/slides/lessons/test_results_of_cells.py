@@ -1,7 +1,5 @@
 """Tests for the result that a slide shows below a solution, without a kernel."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.course.steps.attempts import TaskCode

@@ -2,8 +2,6 @@
 none. No browser is needed, because the build opens a lab as the deck does.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Drawing that would exhaust the memory stops with one sentence."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests for the parts of lecture pictures."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.language import Words

@@ -1,7 +1,5 @@
 """Tests for the pace of a film: captions are visible long enough, and everything else is short."""
 
-from __future__ import annotations
-
 from itertools import groupby, pairwise
 
 import pytest

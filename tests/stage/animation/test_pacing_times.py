@@ -1,7 +1,5 @@
 """How long a film stays at each step, and how long it takes to the next."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import draw_server, make_film, make_frame
 

@@ -1,7 +1,5 @@
 """A continued film keeps what lies before the fork, and takes the rest from the new film."""
 
-from __future__ import annotations
-
 from k8sedu.stage import Band, Document, Frame, Jump, Mark, Scene
 from k8sedu.stage.animation.splice import beginning_of, count_shared_frames, splice_films
 

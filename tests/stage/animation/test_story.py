@@ -1,7 +1,5 @@
 """Tests for the rule that chooses steps."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from hypothesis import given

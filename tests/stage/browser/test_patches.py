@@ -1,7 +1,5 @@
 """A patched film shows the same as the film encoded whole, and a patch holds only the rest."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 

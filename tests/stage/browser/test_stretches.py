@@ -1,7 +1,5 @@
 """A long run appears with its key steps, and the other steps are drawn on request."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache
 

@@ -1,7 +1,5 @@
 """`save` writes the format that the suffix names, or refuses and writes nothing."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A GIF shows every step in its exact colors, with motion in between."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

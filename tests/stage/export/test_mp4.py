@@ -1,7 +1,5 @@
 """An MP4 shows every step, in the form that slide programs and browsers expect."""
 
-from __future__ import annotations
-
 import io
 import sys
 

@@ -1,7 +1,5 @@
 """Pages show the steps at which the player pauses, with all their words on the paper."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

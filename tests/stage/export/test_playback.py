@@ -1,7 +1,5 @@
 """A playback rests on each page for its reading time, and moves smoothly in between."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import pairwise
 

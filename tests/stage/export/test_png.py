@@ -1,7 +1,5 @@
 """A PNG shows the step that was asked for."""
 
-from __future__ import annotations
-
 import io
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An exported SVG is plain XML without scripts; tests/browser/test_exported_svg.py plays it."""
 
-from __future__ import annotations
-
 from xml.etree import ElementTree as ET
 
 from support.pixel_film import MARGIN, PLACES, relay

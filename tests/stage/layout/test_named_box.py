@@ -1,7 +1,5 @@
 """Tests for a box with a name, whose lines stay inside."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.stage import Label, Ramp, Rect

@@ -1,7 +1,5 @@
 """Labels that `Notes` places never overlap, in either language."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """A walkthrough of a chart keeps its colors, dashes and hatches."""
 
-from __future__ import annotations
-
 import re
 from itertools import combinations
 

@@ -1,7 +1,5 @@
 """A scene as a matplotlib figure has the scene's shapes, at their places, in any size."""
 
-from __future__ import annotations
-
 import matplotlib.pyplot as plt
 import pytest
 from support.sample_film import specimen

@@ -1,7 +1,5 @@
 """Tests for the marks above a chart."""
 
-from __future__ import annotations
-
 import pytest
 from support.run_laws import check_chart
 
@@ -43,5 +41,5 @@ def test_the_key_stays_below_the_title_if_long_names_narrow_the_plot(letters) ->
     texts = ["delete web-1", "rate 0", "“affinity None” has no effect"]
     texts += ["“ready checkout-service-7d9c8f6d54-mgmwk” has no effect", "start web-1", "grace 0s"]
     times_us = [0, 0, 0, 200, 600, 600]
-    mark(ax, map(Incident, times_us, ["fault"] * 6, texts), language="en")
+    mark(ax, map(Incident, times_us, ["fault"] * 6, texts, strict=False), language="en")
     check_chart(ax, [("fault", 600)], unit_us=1)

@@ -1,7 +1,5 @@
 """A chart in seconds, and the older function that draws it in microseconds."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import matplotlib.pyplot as plt

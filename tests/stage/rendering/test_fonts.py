@@ -1,7 +1,5 @@
 """A letter is drawn with any installed font that has it, or the user learns what to install."""
 
-from __future__ import annotations
-
 import io
 from pathlib import Path
 

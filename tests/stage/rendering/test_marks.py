@@ -1,7 +1,5 @@
 """Marks have the places, colors and words of their shapes at one instant."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.language import Words

@@ -1,7 +1,5 @@
 """A time axis is linear, and its ticks are round and legible for any window."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

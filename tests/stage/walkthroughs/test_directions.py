@@ -1,7 +1,5 @@
 """How the names in a sentence are split, told apart and corrected."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import draw_server
 

@@ -1,7 +1,5 @@
 """A walkthrough has one calm layout, which is complete, true and legible in every form."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from functools import cache

@@ -1,7 +1,5 @@
 """A part can be shown without the others. It then uses their room, and stays true."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

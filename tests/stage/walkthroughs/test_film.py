@@ -1,7 +1,5 @@
 """A walkthrough says its sentences at the right moments of the run, in every format."""
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """What stays in its place from one sentence to the next, and what each form gets."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

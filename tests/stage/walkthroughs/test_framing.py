@@ -1,7 +1,5 @@
 """The period and the zoom of a walkthrough."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import make_film
 

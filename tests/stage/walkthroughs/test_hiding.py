@@ -1,7 +1,5 @@
 """What leaves with a hidden name, also in other frames than the one in which it was read."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import draw_server
 

@@ -1,7 +1,5 @@
 """A sentence has Markdown's emphasis and code wherever it is shown, and all else stays text."""
 
-from __future__ import annotations
-
 import mistune
 import pytest
 from hypothesis import given

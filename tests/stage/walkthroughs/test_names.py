@@ -1,7 +1,5 @@
 """What a name means in a picture, and what leaves when it is hidden."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import draw_server
 

@@ -1,7 +1,5 @@
 """Which of several labels a name means, and which shapes belong to a label by their places."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import draw_server
 

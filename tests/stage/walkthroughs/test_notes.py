@@ -1,7 +1,5 @@
 """Labels, brackets and arrows are attached to what they name."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import draw_server, make_film
 

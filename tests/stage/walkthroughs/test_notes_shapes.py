@@ -1,7 +1,5 @@
 """How a note fits its shapes to the picture around its targets."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import replace
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The step of a sentence can be seen on the time axis."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Each `at` moves forward to the next moment that fits it."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import make_film, make_frame
 

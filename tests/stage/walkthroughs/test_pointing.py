@@ -1,7 +1,5 @@
 """In every picture, a sentence can name any label and any line of the script, and write notes."""
 
-from __future__ import annotations
-
 from functools import cache, partial
 from random import Random
 

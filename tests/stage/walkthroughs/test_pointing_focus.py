@@ -1,7 +1,5 @@
 """What a focus keeps bright, and what a sentence adds to the view and the description."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

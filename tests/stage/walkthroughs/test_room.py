@@ -1,7 +1,5 @@
 """A note takes the nearest free place, and an arrow the straightest free way."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.stage import Icon, Label, Line, Rect

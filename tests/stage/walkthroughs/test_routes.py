@@ -1,7 +1,5 @@
 """An arrow takes the cheapest way, and goes around the side only between crowded rows."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.stage import Label, Rect

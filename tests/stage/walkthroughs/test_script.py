@@ -1,7 +1,5 @@
 """Which step, frame and cue an `at` gets, in runs of a few steps that are written by hand."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import make_film, make_frame
 

@@ -1,7 +1,5 @@
 """What counts as a list of sentences, and as the text of one."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import K8sEduError, Say, Words, limits

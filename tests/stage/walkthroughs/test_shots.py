@@ -1,7 +1,5 @@
 """What each frame of a walkthrough says and shows, at its sentences and between them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

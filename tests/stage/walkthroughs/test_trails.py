@@ -1,7 +1,5 @@
 """A waiting picture shows the ways of its messages."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import make_frame
 

@@ -1,7 +1,5 @@
 """Tests of films side by side."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import raft

@@ -1,7 +1,5 @@
 """Tests for the actions that a script takes in a lab."""
 
-from __future__ import annotations
-
 from support.sample_film import specimen
 
 from k8sedu import etcd

@@ -1,7 +1,5 @@
 """A player shows, edits and sends the steps that it is asked for."""
 
-from __future__ import annotations
-
 import pytest
 from support.tiny_film import make_film, make_frame
 

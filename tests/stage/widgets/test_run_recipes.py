@@ -1,7 +1,5 @@
 """A live page opens a lab that continues a run."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 

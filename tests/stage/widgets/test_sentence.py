@@ -1,7 +1,5 @@
 """A sentence as the output of a cell."""
 
-from __future__ import annotations
-
 from k8sedu import kube, raft
 from k8sedu.language import Words
 from k8sedu.stage.widgets.sentence import Sentence

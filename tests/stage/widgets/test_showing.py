@@ -1,7 +1,5 @@
 """Outside a notebook, a player says how to see it, and `show()` opens its page."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

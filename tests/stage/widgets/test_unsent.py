@@ -1,7 +1,5 @@
 """An export by ipywidgets contains a player that no notebook has shown."""
 
-from __future__ import annotations
-
 import weakref
 from collections.abc import Iterator
 from unittest.mock import Mock

@@ -2,8 +2,6 @@
 have Docker's messages.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.swarm.errors import SwarmError

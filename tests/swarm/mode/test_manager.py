@@ -2,8 +2,6 @@
 desired state is reached.
 """
 
-from __future__ import annotations
-
 from hypothesis import Phase, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, precondition, rule

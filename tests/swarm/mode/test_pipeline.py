@@ -2,8 +2,6 @@
 Docker's message.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.swarm.mode.pipeline import FILTERS, NodeInfo, Pipeline, first_failing

@@ -1,7 +1,5 @@
 """Tests for restarts: which tasks are replaced, after which delay, and how often."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.swarm.mode.restarts import OLD_TASK_TIMEOUT_MS, Restarts

@@ -2,8 +2,6 @@
 nodes with many failures come last.
 """
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -1,7 +1,5 @@
 """Tests for services: Docker's defaults, versions, and invalid settings."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.swarm.errors import SwarmError

@@ -1,7 +1,5 @@
 """Tests for the managers' store: it returns what was written, and copies are independent."""
 
-from __future__ import annotations
-
 from hypothesis import given, settings
 from hypothesis import strategies as st
 

@@ -1,7 +1,5 @@
 """Tests for downloads in an environment without pip."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

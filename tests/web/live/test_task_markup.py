@@ -1,7 +1,5 @@
 """A live page gives a task an editor, and its Python judges what the reader writes there."""
 
-from __future__ import annotations
-
 import json
 import re
 from html import unescape

@@ -2,8 +2,6 @@
 result, and it matches the published curves.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from random import Random

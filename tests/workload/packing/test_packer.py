@@ -1,7 +1,5 @@
 """Tests for packing: cached scores equal newly computed ones, and no resource is assigned twice."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

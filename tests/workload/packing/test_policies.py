@@ -1,7 +1,5 @@
 """Tests for the policies: their scores equal those in the tables of the original."""
 
-from __future__ import annotations
-
 from random import Random
 
 import numpy as np

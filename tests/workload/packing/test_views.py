@@ -2,8 +2,6 @@
 next to it.
 """
 
-from __future__ import annotations
-
 import matplotlib.pyplot as plt
 import pytest
 

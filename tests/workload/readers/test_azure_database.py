@@ -2,8 +2,6 @@
 milliseconds, and invalid rows are reported.
 """
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Sequence
 from pathlib import Path

@@ -2,8 +2,6 @@
 decompressed, and the sample traces are complete.
 """
 
-from __future__ import annotations
-
 import gzip
 from pathlib import Path
 

@@ -2,8 +2,6 @@
 row is reported with its position.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.workload.jobs import Job, Machine

@@ -2,8 +2,6 @@
 compacted only if necessary.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 from random import Random
 

@@ -1,7 +1,5 @@
 """Tests for the bottom part of a schedule's picture."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.stage.scenes.scene import Scene

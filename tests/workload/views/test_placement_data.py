@@ -1,7 +1,5 @@
 """The tables of Borg and kube-scheduler agree with the frames of generated runs."""
 
-from __future__ import annotations
-
 from functools import cache
 from random import Random
 from types import ModuleType

@@ -1,7 +1,5 @@
 """Tests for reasons: each one from a manager is shown, and known ones in both languages."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.workload.views.reasons import reason_words, short_reason

@@ -1,7 +1,5 @@
 """A chart with too many Pods to name shows the requests that the frames of its run have."""
 
-from __future__ import annotations
-
 from functools import cache
 from itertools import pairwise
 

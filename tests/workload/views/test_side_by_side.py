@@ -2,8 +2,6 @@
 nothing overlaps.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import matplotlib.pyplot as plt

@@ -15,8 +15,6 @@ Left out: removing machines one by one. A workload that fits into n machines is 
 n + 1, so a binary search finds the number.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 

@@ -9,8 +9,6 @@ Source: Verma et al., EuroSys 2015, section 3.4: with all three on, minutes; wit
 finished after three days.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.borg.cluster_state.cell import Cell

@@ -9,11 +9,9 @@ Source: Verma et al., EuroSys 2015, section 3.2 (scoring), and Figures 4 (compac
 (segregation), 7 (cell sizes) and 9 (bucketing).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.borg.cluster_state.jobs import BorgJob
 from k8sedu.borg.findings import Compaction
@@ -28,9 +26,9 @@ from k8sedu.workload.resources import GIB, Resources
 TRIALS = 11
 HALF_A_CORE = 500
 
-Usage: TypeAlias = Mapping[str, Resources]
+type Usage = Mapping[str, Resources]
 """Job → what each of its tasks uses; see `pack`."""
-PackingVariant: TypeAlias = tuple[str, Any]
+type PackingVariant = tuple[str, Any]
 """A packing variant: the name of a function in `PACKING_VARIANTS`, and its argument."""
 
 

@@ -1,7 +1,5 @@
 """The past of a Borg run: its decisions in words, and the outages of machines and of the master."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.borg.frames import frame_of, is_own_scorer, sides_of

@@ -1,7 +1,5 @@
 """Why the tasks of a job are where they are."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import zip_longest
 

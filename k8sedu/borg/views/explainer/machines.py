@@ -1,7 +1,5 @@
 """Why a machine is down, and why it stays empty."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

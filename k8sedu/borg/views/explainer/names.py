@@ -1,7 +1,5 @@
 """Find the task, job, machine or replica that a name stands for, and explain it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.borg.master.borgmaster import MASTER, MASTERS, SCHEDULER

@@ -1,7 +1,5 @@
 """Why a replica is the master or is not, and why the cell has no master."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.borg.frames import sides_of

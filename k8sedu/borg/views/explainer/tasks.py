@@ -1,7 +1,5 @@
 """Why a task is pending, why it is on its machine, or why it had to move."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from operator import itemgetter
 

@@ -1,7 +1,5 @@
 """Why a pending task waits at the moment of a question: the tasks in its way, and the settings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from operator import le
 
@@ -221,7 +219,7 @@ class Wait:
         unused = [total - sum(usage[row] for usage in usages) for row, total in enumerate(capacity)]
         if "ports" in resources:  # a port cannot be partly unused
             unused[-1] = self._examination.measure_room(machine)[-1]
-        return all(map(le, self._examination.task.request, unused))
+        return all(map(le, self._examination.task.request, unused, strict=False))
 
     def _explain_reservations(self, machine: str) -> Iterator[Words]:
         """Yield why the tasks in the way on a machine reserve more than they use."""

@@ -1,7 +1,5 @@
 """The film of the lab, which an action or an extension continues. A frame shows one `Moment`."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from functools import partial

@@ -4,8 +4,6 @@ A busy cell decides about the same job again and again. So only preemptions and 
 a job's first tasks go through all stages. "Why?" explains the others.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from heapq import merge

@@ -1,7 +1,5 @@
 """One moment of the lab: a decision, or else promises and usage; and the progress of the tasks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, cast

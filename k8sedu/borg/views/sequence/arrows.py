@@ -1,7 +1,5 @@
 """What a message of a cell says: on its arrow, and in the caption of its step."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.borg.messages import Message

@@ -1,7 +1,5 @@
 """The animation of a cell's messages, and what each of its steps puts on the sheet."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from functools import partial

@@ -4,8 +4,6 @@ The master has one lifeline, whichever replica is elected. The link shards poll 
 their messages are on its lifeline unless `only` gives them their own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from k8sedu.borg.frames import CellFrame

@@ -1,7 +1,5 @@
 """What happens on a lifeline between the messages: commits, elections, tasks' ends, and faults."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.borg.frames import frame_of

@@ -4,8 +4,6 @@ A *beat* is one step. A round of polls happens in one instant, but takes three b
 reports, and what the link shards forward. *Routine* messages bring no news, and are only counted.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial

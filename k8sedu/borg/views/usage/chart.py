@@ -1,7 +1,5 @@
 """Limit, reservation and usage over time, as a chart and as a table."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import pandas as pd

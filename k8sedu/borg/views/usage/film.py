@@ -1,7 +1,5 @@
 """Choose between the two pictures of a cell: its promises and usage, or one decision."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from typing import Any

@@ -4,8 +4,6 @@ Small tasks of one job form a group. If many groups are still too small, those o
 form a group. A block that has no room for its name is named below the bars.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple

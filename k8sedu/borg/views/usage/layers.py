@@ -5,8 +5,6 @@ that a task glides from one to the other, but they draw them in different orders
 overlaps needs a layer of its own.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The periods in which a script changes a job's usage, and the time that a lab's chart spans."""
 
-from __future__ import annotations
-
 from k8sedu.borg.job_lines import NORMAL
 from k8sedu.borg.views.usage.state import Period
 from k8sedu.trace import LineRecord, Trace

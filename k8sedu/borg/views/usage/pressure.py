@@ -1,7 +1,5 @@
 """The words for a change of usage, and for the tasks that a machine throttles or kills."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from k8sedu.borg.frames import BorgletFrame, frame_of, loads_of

@@ -7,8 +7,6 @@ machine's reaction. In between, the loads in the frames are only wishes, which m
 machine. So a machine keeps its earlier loads until its first reaction, and then has its final ones.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

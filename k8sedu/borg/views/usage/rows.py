@@ -4,8 +4,6 @@ A *ribbon* joins each block's promise to its usage. Below the bars, the *roster*
 that are too small for their names, and the *notes* say who is throttled or killed, and why.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache

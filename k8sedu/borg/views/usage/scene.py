@@ -4,8 +4,6 @@ The more machines there are, the thinner their rows. Those that still have no ro
 one line, below which their throttled and killed tasks are named.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 On a phone, it stands below them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ Amounts are those of one resource, the one that decides. All values can be hashe
 has not changed is drawn only once.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.language import Words

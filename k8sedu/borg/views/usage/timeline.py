@@ -1,7 +1,5 @@
 """The usage of one machine over time, stacked by job, with a cross wherever it has killed tasks."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ Limits and reservations are the master's records. Capacity and usage are those o
 they fall at a crash, before the master knows about it.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple

@@ -8,8 +8,6 @@ a cluster would add, such as addresses and the Pods of a Deployment. It also rea
 `input_files` reads the files, `request` sends the request, and `report` formats the result.
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import Any

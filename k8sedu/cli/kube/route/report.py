@@ -7,8 +7,6 @@ the packet's path through the rules. `seen.outcome` says what became of the pack
 `seen.client` what the client observes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any

@@ -4,8 +4,6 @@ dump.
 A *dump* is the output of `iptables-save` on a real node. It has rules, but no Pods or nodes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -70,7 +68,7 @@ NODE_RESOLVER = (
     "A node's own resolver does not know cluster names, so the request goes to the address that a"
     " Pod would get from the cluster DNS."
 )
-MODES = get_args(ModeName)
+MODES = get_args(ModeName.__value__)
 _FIRST_SOURCE_PORT = 40_001
 
 

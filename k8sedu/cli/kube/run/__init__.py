@@ -5,8 +5,6 @@ The controller is a function, the same one that `kube.simulate` and `kube.find_v
 `requests` prints what the function writes, and `runner` calls the function.
 """
 
-from __future__ import annotations
-
 import signal
 import sys
 from pathlib import Path

@@ -6,8 +6,6 @@ So the parts of a simulated controller run against a real cluster unchanged.
 Source: kubernetes, staging/src/k8s.io/client-go/rest/with_retry.go.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import time
@@ -214,7 +212,7 @@ class Connection:
             raise self.unreadable(document, f"a {cls.KIND}")
         try:
             return read(cls, document)
-        except (K8sEduError, TypeError, ValueError):
+        except K8sEduError, TypeError, ValueError:
             raise self.unreadable(document, f"a {cls.KIND}") from None
 
     def unreadable(self, got: Any, expected: str) -> UnreadableError:
@@ -346,7 +344,7 @@ def _parse_json_object(raw: bytes | str | None) -> Document | None:
     """Return the JSON object in a body, or None if the body is anything else."""
     try:
         document = json.loads(raw or "")
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return document if isinstance(document, dict) else None
 
@@ -373,7 +371,7 @@ def _parse_retry_after(header: str) -> float | None:
         return float(header)
     try:
         return max(0.0, parsedate_to_datetime(header).timestamp() - time.time())
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
 
 

@@ -1,7 +1,5 @@
 """Apply the CustomResourceDefinition of a controller if the cluster does not have it yet."""
 
-from __future__ import annotations
-
 import sys
 import time
 from pathlib import Path

@@ -7,8 +7,6 @@ student on a shared cluster does not have.
 Source: kubernetes.io, "Using RBAC Authorization", "API discovery roles".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
@@ -174,5 +172,5 @@ def _versions_of(defined: Iterable[Any]) -> Iterator[tuple[str, str]]:
             spec = document["spec"]
             stored = next(version["name"] for version in spec["versions"] if version.get("storage"))
             yield spec["names"]["kind"].lower(), f"{spec['group']}/{stored}"
-        except (AttributeError, KeyError, StopIteration, TypeError):
+        except AttributeError, KeyError, StopIteration, TypeError:
             continue  # the API server says what is wrong when the definition is applied

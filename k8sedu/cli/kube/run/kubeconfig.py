@@ -3,8 +3,6 @@
 Source: kubernetes.io, "Organizing Cluster Access Using kubeconfig Files", "Proxy".
 """
 
-from __future__ import annotations
-
 import logging
 import ssl
 import urllib.request
@@ -81,7 +79,7 @@ def load_context(kubeconfig: Path | None, name: str) -> Context:
     settings.retries = rest_module.urllib3.Retry(3, respect_retry_after_header=False)
     try:
         api_client = client_module.ApiClient(settings)
-    except (ImportError, rest_module.urllib3.exceptions.ProxySchemeUnknown):
+    except ImportError, rest_module.urllib3.exceptions.ProxySchemeUnknown:
         scheme = urlsplit(settings.proxy).scheme
         raise KubeconfigError(
             f"the proxy for {settings.host} starts with {scheme}:, expected http: or https:; choose"

@@ -1,7 +1,5 @@
 """Send a controller's requests to a real API server, and print each write."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from textwrap import shorten
 

@@ -5,8 +5,6 @@ The informers and the queue are the same as in simulated controllers. Only the c
 are real.
 """
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable

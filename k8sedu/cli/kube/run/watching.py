@@ -10,8 +10,6 @@ time, because a server that is in trouble recovers only if its clients slow down
 Source: kubernetes, staging/src/k8s.io/client-go/tools/cache/reflector.go.
 """
 
-from __future__ import annotations
-
 import math
 import threading
 import time

@@ -1,7 +1,5 @@
 """Answer `run.explain` for an etcd cluster: a member, a client, a key or a lease."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from itertools import chain, zip_longest

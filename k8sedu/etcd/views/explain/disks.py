@@ -1,7 +1,5 @@
 """The writes to a WAL that have held up an election or a request."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The settings of a run that can decide the fate of a lease, and the lines that change them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 

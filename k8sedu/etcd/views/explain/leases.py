@@ -1,7 +1,5 @@
 """Why a lease still exists, or why it has ended: its life since the last renewal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

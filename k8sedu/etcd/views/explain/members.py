@@ -3,8 +3,6 @@
 Raft's explainer gives the reasons for its role and its term.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 

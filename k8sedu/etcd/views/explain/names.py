@@ -1,7 +1,5 @@
 """How users name keys and leases, and the state of a key in words."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

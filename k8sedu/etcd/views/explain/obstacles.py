@@ -4,8 +4,6 @@ A quorum is often lost to different faults together: one voter is down, and anot
 disk. Neither would have mattered alone, so an explanation names both.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from k8sedu.etcd.parameters import Parameters

@@ -2,8 +2,6 @@
 loses confirmed writes. They can undo a committed write, and can leave two clusters running.
 """
 
-from __future__ import annotations
-
 from k8sedu.etcd.run_frames import cluster_frame_of
 from k8sedu.etcd.views.explain.steps import describe_steps
 from k8sedu.raft.views.explain.outages import list_steps

@@ -1,7 +1,5 @@
 """Raft's explainer of servers, with what only etcd has: the links of clients."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.etcd.views.client_faults import describe_client_cut

@@ -1,7 +1,5 @@
 """Steps of a cluster as entries of an explanation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.etcd.run_frames import cluster_frame_of, get_decisions

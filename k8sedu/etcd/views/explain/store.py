@@ -1,7 +1,5 @@
 """Answer `run.explain` for the run of one store: a key in its two trees, or a lease."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Why a client's request was slow, stale, rejected or never answered."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.etcd.errors import CompactedError, NoSpaceError, ProposalDroppedError

@@ -1,7 +1,5 @@
 """What keeps the events of a watch from its client, besides an outage of the watch's member."""
 
-from __future__ import annotations
-
 from k8sedu.etcd.run_frames import cluster_frame_of
 from k8sedu.etcd.views.explain.members import Members
 from k8sedu.etcd.views.explain.obstacles import list_obstacles

@@ -4,8 +4,6 @@
 `moment.lease` is the lease that it is about, or 0. A *lane* is a lease's row in the picture.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

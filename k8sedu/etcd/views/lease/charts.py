@@ -3,8 +3,6 @@
 Left out: leases on members other than the leader, which do not count down.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 

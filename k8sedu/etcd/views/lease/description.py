@@ -4,8 +4,6 @@ A *lane* is a lease's row in the picture, and a `Life` is what happens to that l
 as "leases" or "clients" after a text names the parts of the picture that show the fact.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from math import ceil

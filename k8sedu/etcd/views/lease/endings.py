@@ -1,7 +1,5 @@
 """The last step of the lease picture, which says how a period has turned out."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import takewhile
 

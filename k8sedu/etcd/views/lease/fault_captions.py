@@ -1,7 +1,5 @@
 """The captions of the lease picture for faults and changes of the leader."""
 
-from __future__ import annotations
-
 from typing import cast
 
 from k8sedu.etcd.views.leadership import read_incident

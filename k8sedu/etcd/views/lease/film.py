@@ -9,8 +9,6 @@ A *reading* is a `LeaseRun`, and the *story* consists of the key steps, which be
 Left out: steps for the KeepAlives of leases without a lane.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The headlines for a lease that ends, is reset by a new leader, or is no longer renewed."""
 
-from __future__ import annotations
-
 from k8sedu.etcd.views.lease.moments import LeaseState, Moment, lease_of
 from k8sedu.language import Words
 

@@ -9,8 +9,6 @@ that fits between the shapes and labels drawn so far, or is omitted. A `role` is
 Left out: the names of keys on a slide.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise, product

@@ -3,8 +3,6 @@
 Left out: geometry; see `lane`.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The colors and labels of the marks on a lease's lane."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.etcd.views.lease.moments import Moment

@@ -9,11 +9,9 @@ A moment holds all the state needed to continue reading, so a fork reads only it
 Left out: the countdowns of a deposed leader that has not heard of its successor yet.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.etcd.run_frames import (
     ClusterFrame,
@@ -41,10 +39,10 @@ ALWAYS_SHOWN_KINDS = KINDS.keys() | {"lease_lost", "violation", "end"}
 """The kinds of steps that are always a moment."""
 LOSSES = ("message_lost", "message_dropped")
 
-Renewal: TypeAlias = Literal["renewed", "cut", "paused", "stopped", "unwanted"]
+type Renewal = Literal["renewed", "cut", "paused", "stopped", "unwanted"]
 """Whether a client renews a lease, or else why not: the client is cut off from all members, paused
 or stopped, or no client wants to keep the lease alive."""
-Failure: TypeAlias = Literal["lost", "refused", "deposed", "late", "slow", ""]
+type Failure = Literal["lost", "refused", "deposed", "late", "slow", ""]
 """Why a KeepAlive does not renew its lease: it is lost, a member without a leader refuses it, it
 reaches only a deposed leader, the lease has run out, or it is still on its way."""
 

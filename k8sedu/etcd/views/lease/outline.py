@@ -6,8 +6,6 @@ KeepAlives.
 Left out: keys, partitions that cut a client off, and drifting clocks.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.etcd.parameters import Parameters

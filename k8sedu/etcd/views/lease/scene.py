@@ -10,8 +10,6 @@ fault is named in its lane or in the band if there is room, and otherwise in a s
 Left out: Raft's messages; see the view `members`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 from itertools import islice

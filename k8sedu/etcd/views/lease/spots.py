@@ -1,7 +1,5 @@
 """Where the label of a mark on a lease's lane can go."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.language import Words

@@ -1,7 +1,5 @@
 """A caption of the lease picture as two values: what happens, and why."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.etcd.views.key_labels import CAPTION_ROOM, HEADLINE_ROOM, fit_keys

@@ -6,8 +6,6 @@ shows these changes one after the other, in the order in which they depend on ea
 Left out: heartbeats and votes, which change nothing in the picture.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from copy import copy
 from typing import Any, NamedTuple

@@ -5,8 +5,6 @@ Left out: the trees of a member. They are in the trace's frames:
 `two_trees(step.frame.nodes["n1"].store)`.
 """
 
-from __future__ import annotations
-
 from typing import Literal, cast
 
 from k8sedu.etcd.faults import FAULTS

@@ -1,7 +1,5 @@
 """The words of a member's picture, and its state as rows for a screen reader."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple

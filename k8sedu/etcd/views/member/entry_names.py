@@ -1,7 +1,5 @@
 """Log entries and membership changes as parts of sentences."""
 
-from __future__ import annotations
-
 from k8sedu.language import Words, join_with_commas, say
 from k8sedu.raft.algorithm.membership import Change
 

@@ -1,7 +1,5 @@
 """The animation of one member: how a write reaches its disk, and what remains after a crash."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What each step of a member's picture says: a headline, and a sentence with the reason."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from k8sedu.etcd.member_decisions import MemberDecisions

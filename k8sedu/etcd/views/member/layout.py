@@ -4,8 +4,6 @@ A long log has more entries than there are columns. The first column then *folds
 ones, and each row says how many of them it has.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

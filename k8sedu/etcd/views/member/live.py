@@ -1,7 +1,5 @@
 """The picture of a member in a lab, where time passes between its changes."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from functools import partial

@@ -4,8 +4,6 @@ The model's disk forgets the entries that a snapshot covers, but a real WAL keep
 deletes a whole segment. So a `Disk` remembers them from earlier frames.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from functools import lru_cache

@@ -3,8 +3,6 @@
 Each function reads one record of `k8sedu.etcd.member_decisions`, and no other state.
 """
 
-from __future__ import annotations
-
 from k8sedu.etcd.member_decisions import (
     CrashRecord,
     InstallRecord,

@@ -5,8 +5,6 @@ Raft's captions would be wrong here: members other than the leader forward write
 not enter the log, and serializable reads need no other member.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.etcd.errors import UnhealthyError

@@ -7,8 +7,6 @@ Source: etcd 3.5, server/etcdserver/server.go, server/etcdserver/raft.go.
 Left out: the trees in the store and the bytes in the WAL; see `two_trees` and `wal_bytes`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from types import MappingProxyType

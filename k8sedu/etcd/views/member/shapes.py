@@ -3,8 +3,6 @@
 Most of them stay the same from one step to the next, so the steps share them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from operator import itemgetter

@@ -4,8 +4,6 @@ A message that is quick for the time axis is a vertical arrow. A slow one slants
 arrival, and grows while it is in flight. A lost one ends halfway, in a cross.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 A window is the period on the time axis. A busy run needs several, so that the labels have room.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The headline and the sentence of each step. Names are whole here; `film` fits them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The picture of requests in ordinary Axes of any size."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from matplotlib.axes import Axes

@@ -4,8 +4,6 @@ A span is a value or a lease, drawn as a bar. To spell something is to write it 
 The last argument of a `StateRow` or `Fact`, such as "faults", names its part of the picture.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 

@@ -4,8 +4,6 @@ A `Sheet` is the layout of a window. A dense lane has no room for arrows and lab
 ticks and a count. A shared row holds all the keys or leases that have no row of their own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

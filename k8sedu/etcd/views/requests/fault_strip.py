@@ -1,7 +1,5 @@
 """The faults of the script: an icon for each on the time axis, and their names above the icons."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.etcd.views.leadership import Incident

@@ -3,8 +3,6 @@
 A short script fits one window of time. A busy run has several, and its last step shows them all.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cache, partial
 

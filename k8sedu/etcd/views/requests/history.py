@@ -4,11 +4,9 @@ A value counts as committed when the first member applies it. The history knows 
 requests; locks and tokens are what an author makes of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Literal, TypeAlias, cast
+from typing import Any, Literal, cast
 
 from k8sedu.etcd.api import KeyValue, RangeRequest, TxnRequest, prefix_end, to_bytes
 from k8sedu.etcd.commands import parse, words_of
@@ -37,9 +35,9 @@ SCRIPT = "script"
 SLOW_US = 150_000
 """A request that takes longer is a step of its own, before that of its reply."""
 
-Outcome: TypeAlias = Literal["pending", "ok", "failed", "rejected", "timed out", "events"]
+type Outcome = Literal["pending", "ok", "failed", "rejected", "timed out", "events"]
 """A transaction whose comparison is false has "failed"; a request with an error is "rejected"."""
-Period: TypeAlias = tuple[int, int]
+type Period = tuple[int, int]
 
 
 @dataclass(eq=False, kw_only=True)

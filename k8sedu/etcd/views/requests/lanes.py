@@ -4,12 +4,9 @@ A lane is a horizontal line above or below the store. Adding `lane.inward * dist
 toward the store in both cases. Each label has several wordings, and takes the longest that fits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise
-from typing import TypeAlias
 
 from k8sedu.etcd.views.requests import wording
 from k8sedu.etcd.views.requests.description import spell_reply
@@ -37,9 +34,9 @@ THIN = 1.3
 THICK = 2.6
 LABEL_ROOM = 26.0
 """The minimum room for a reply's label. Events of a watch that are closer share one."""
-Burst: TypeAlias = tuple[Exchange, ...]
+type Burst = tuple[Exchange, ...]
 """The replies that share a label."""
-Placements: TypeAlias = dict[Exchange, tuple[float, Block]]
+type Placements = dict[Exchange, tuple[float, Block]]
 """A request → the left edge and the wording of its label."""
 
 

@@ -1,7 +1,5 @@
 """The faults that began before a window of time, and still matter in it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

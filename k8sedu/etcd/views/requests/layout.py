@@ -4,12 +4,10 @@ The store is in the middle, with clients above and below it. Clients, keys and l
 there is no room share the last lane or row of their kind.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from statistics import median
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from k8sedu.etcd.views.key_labels import label_keys
 from k8sedu.etcd.views.leadership import Incident
@@ -62,7 +60,6 @@ MIN_PITCH = 32.0
 FEW_REQUESTS = 6
 COLORS = ("blue", "purple", "yellow", "grey")
 """The clients' colors. All others mean success, failure or a timeout, or resemble blue."""
-T = TypeVar("T")
 
 
 class Lane(NamedTuple):
@@ -305,7 +302,7 @@ def _find_gaps(history: History, period: Period) -> Iterator[Period]:
             yield reign.start_us, NEVER if end_us == history.leaders.end_us else end_us
 
 
-def _group_overflow(names: Sequence[T], max_groups: int) -> list[list[T]]:
+def _group_overflow[T](names: Sequence[T], max_groups: int) -> list[list[T]]:
     """Return a group for each name, except that the last one takes all that are left."""
     if not names:
         return []

@@ -1,7 +1,5 @@
 """The picture of requests in a lab: a window of fixed length that follows the playhead."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Find the messages of each request in the run's one list of messages."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 

@@ -6,8 +6,6 @@ still does not fit, its widest takes a narrower wording, and this repeats until 
 of the current request loses words last.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 

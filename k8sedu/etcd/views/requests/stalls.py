@@ -1,7 +1,5 @@
 """The times in which a watch waits for a committed change that its member does not have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The store between the lanes: a bar for each committed value and lease, in its writer's color."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.etcd.views.requests import wording

@@ -1,9 +1,6 @@
 """Short forms of values. A value shows its beginning, unless others begin in the same way."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TypeAlias
 
 from k8sedu.etcd.api import PutRequest, TxnRequest, to_bytes
 from k8sedu.etcd.commands import parse
@@ -18,7 +15,7 @@ WIDTH_IN_SENTENCE = 240
 WIDTH_IN_LONG_SENTENCE = 106
 ALIKE_WIDTH = 36
 """Values look alike if this much of their beginning is the same."""
-ValueLabels: TypeAlias = Mapping[int, Labels]
+type ValueLabels = Mapping[int, Labels]
 """A width → the labels of the values that look alike."""
 
 

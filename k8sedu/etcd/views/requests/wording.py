@@ -4,8 +4,6 @@ In a transaction's `Comparison`, "sign" is the operator, "wanted" the expected v
 a row for each key that was found. `Labels` maps keys or values to their shortened forms.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

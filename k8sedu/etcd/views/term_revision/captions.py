@@ -4,8 +4,6 @@ A step is a `Beat`. Its `reign` is the period of one leader, or a gap without a 
 is None while the voters are not known, which is why the code tests `is False`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """How a member has caught up: from its own log, with entries from a leader, or with a snapshot."""
 
-from __future__ import annotations
-
 from k8sedu.etcd.views.member.entry_names import inflect_entries, list_entries_after, name_entries
 from k8sedu.etcd.views.term_revision.moments import MemberProgress
 from k8sedu.language import Words, say

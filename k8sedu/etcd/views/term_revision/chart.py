@@ -1,7 +1,5 @@
 """The drawing of terms and revisions in ordinary Axes of any size."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 

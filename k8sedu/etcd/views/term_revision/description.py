@@ -1,7 +1,5 @@
 """The picture of terms and revisions in words: the three numbers, the members, and the history."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 

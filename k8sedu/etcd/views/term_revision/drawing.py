@@ -10,8 +10,6 @@ Source: etcd documentation, "Data model" and "API guarantees".
 Left out: reads, which change none of the three numbers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property, lru_cache

@@ -8,8 +8,6 @@ the past, so a lab draws only those from its fork on.
 of steps for the slides.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ A `Moment` is the state after a step of the trace, and a `Beat` is a step of the
 `Incident` is a fault or its repair. A `Reign` is the period of one leader, or a gap without one.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from itertools import groupby
@@ -203,7 +201,7 @@ class TermHistory(NamedTuple):
         beats = self._add_results(beats, start_us, end_us)
         # A step may be delayed only until just before the next one.
         limits = [*(beat.time_us - 1 for beat in beats[1:]), end_us]
-        return list(map(self._delay_for_followers, beats, limits))
+        return list(map(self._delay_for_followers, beats, limits, strict=False))
 
     def opening(self, kind: str, time_us: int) -> Beat:
         """Return the step that shows the state just before a time."""

@@ -1,7 +1,5 @@
 """One window of a run, and where the rows of the picture of terms and revisions are."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 

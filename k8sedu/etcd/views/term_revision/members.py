@@ -4,8 +4,6 @@ A member is away, or absent, while it is stopped, paused or cut off. Its head is
 current revision, which moves with the playhead. A sign is the icon of a fault or a repair.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from itertools import groupby

@@ -6,8 +6,6 @@ from the last moment before it.
 Left out: entries that are never committed. An entry counts when the first member applies it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The notes and tooltips on the picture of terms and revisions."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from k8sedu.etcd.views.key_labels import key_of, label_command, label_key, spell_key

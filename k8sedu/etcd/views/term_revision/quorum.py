@@ -1,7 +1,5 @@
 """Whether a cluster has a quorum, according to a frame."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.raft.frames import GroupFrame

@@ -4,8 +4,6 @@ It is the drawing of `term_revision_timeline` as a scene. So it has both languag
 on the machine's fonts, and fits a web page.
 """
 
-from __future__ import annotations
-
 from k8sedu.etcd.views.term_revision.film import overview
 from k8sedu.etcd.views.term_revision.timelines import Source, read_term_history
 from k8sedu.language import Words

@@ -8,8 +8,6 @@ of one leader, and a gap one without a leader. The methods add their shapes to t
 `under` are uncovered by the playhead, and those in `over` appear at a time of their own.
 """
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator

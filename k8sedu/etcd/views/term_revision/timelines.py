@@ -7,10 +7,8 @@ of a real cluster, which have the same form: a time, a term, a revision.
 Left out: reads, which change neither.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from matplotlib.axes import Axes
 
@@ -45,7 +43,7 @@ class Point(NamedTuple):
     revision: int
 
 
-Source: TypeAlias = Trace | Iterable[Point | Mapping[str, Any]]
+type Source = Trace | Iterable[Point | Mapping[str, Any]]
 """A run of `etcd.simulate`, points, or rows with at_ms, raft_term and revision, such as a real
 cluster's responses.
 """

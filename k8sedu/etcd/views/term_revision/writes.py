@@ -4,8 +4,6 @@ Waits that overlap share a bar (a `Stall`). Its title is above it, and its reaso
 stays on the bar that it is about, or is left out.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Sequence
 from itertools import pairwise

@@ -14,8 +14,6 @@ Left out: branch pages that are far from the path, and the middle levels of a de
 line above a leaf stands for the link from a folded branch page.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from itertools import groupby, pairwise

@@ -4,8 +4,6 @@ The thread is the orange line that traces a request, and a moment's `anchor` is 
 leads to. A generation is a key's life from its creation to its tombstone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@ In a frame, a key's "lives" are its generations, such as (("2", "3t"), ("5",)), 
 tombstone. The last argument of a `StateRow`, such as "index", names its parts of the picture.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The size of the database file around the requests that are expected to shrink it."""
 
-from __future__ import annotations
-
 from math import ceil
 from typing import NamedTuple
 

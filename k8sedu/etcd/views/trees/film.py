@@ -1,7 +1,5 @@
 """The film of a run on one store: the two trees, step by step."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -11,8 +11,6 @@ that the user can drag.
 Left out: compacted revisions of a real file, which no longer knows their keys.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from typing import NamedTuple

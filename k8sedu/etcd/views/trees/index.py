@@ -10,8 +10,6 @@ Left out: nodes that are far from the path, and the middle levels of a deep tree
 a node stands for a folded child, and a note counts the keys that are shown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from typing import NamedTuple

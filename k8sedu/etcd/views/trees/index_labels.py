@@ -1,7 +1,5 @@
 """Short forms of revision lists and of compared keys, for the picture of the key index."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from k8sedu.stage.layout.labels import measure_common_prefix

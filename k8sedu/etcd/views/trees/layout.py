@@ -8,8 +8,6 @@ records, then their neighbors.
 Left out: shapes. `index`, `generations` and `backend` draw them.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate

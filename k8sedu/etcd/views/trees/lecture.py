@@ -4,8 +4,6 @@ If there are clicks left, the last read takes its three steps one by one. The la
 shown, because it has the answer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

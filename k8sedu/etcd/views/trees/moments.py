@@ -9,8 +9,6 @@ command, and the index nodes, revisions and backend pages that it has visited so
 Left out: shapes and words; see `scene` and `captions`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple, cast
 

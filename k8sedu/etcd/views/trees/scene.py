@@ -8,8 +8,6 @@ Left out: most keys of a real node, which has up to 63, and most records of a re
 folded and counted.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import cast
 

@@ -10,8 +10,6 @@ of `Record`, beginning with the revision as text.
 Left out: changing a store. `k8sedu.etcd.frames` describes the frame.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping
 from functools import lru_cache

@@ -4,8 +4,6 @@ The thread is the orange line that traces a request. It is placed first, with th
 go where there is room, so the thread never runs through one, wherever its key and its record are.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from itertools import pairwise

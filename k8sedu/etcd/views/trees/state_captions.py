@@ -1,7 +1,5 @@
 """The words about the state of a store: what compaction has removed, and what a crash loses."""
 
-from __future__ import annotations
-
 from collections.abc import Container
 
 from k8sedu.etcd.revision import Revision

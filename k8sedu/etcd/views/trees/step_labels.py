@@ -1,7 +1,5 @@
 """The names of a request's steps, on the scrubber and in the picture of the two trees."""
 
-from __future__ import annotations
-
 from k8sedu.etcd.views.trees.moments import KEY, RECORD, REVISION, Moment
 from k8sedu.language import Words
 

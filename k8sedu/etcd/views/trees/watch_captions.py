@@ -1,7 +1,5 @@
 """The words of the two trees for the answer to a watch."""
 
-from __future__ import annotations
-
 from k8sedu.etcd.views.key_labels import value_text
 from k8sedu.etcd.views.trees.moments import Moment
 from k8sedu.language import Words, plural

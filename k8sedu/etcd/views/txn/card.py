@@ -12,8 +12,6 @@ An `Account` is the record of a transaction: "txn" has its comparisons and its b
 Left out: the results that the other branch would have had.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple, cast
 

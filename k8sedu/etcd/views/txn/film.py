@@ -9,8 +9,6 @@ An `Account` is the record of one transaction: what it compared, found and wrote
 Left out: time, which does not matter here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Literal, cast
 

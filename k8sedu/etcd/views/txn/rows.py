@@ -6,15 +6,13 @@ In a `Comparison`, "sign" is the operator and "wanted" the expected value. "seen
 actual value and the revision of each record found, and "holds" is None until it is evaluated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.etcd.txn_trace import Comparison, Operation, Result, Transaction
 from k8sedu.language import Words, plural
 
-RowKind: TypeAlias = Literal["if", "then", "else", "operation"]
+type RowKind = Literal["if", "then", "else", "operation"]
 
 
 NO_KEY = Words("no such key", "没有这个键")

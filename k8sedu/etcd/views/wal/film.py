@@ -2,11 +2,9 @@
 record by record, as at startup.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from itertools import groupby, pairwise, zip_longest
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.inspection.wal_analysis import Piece, dissect_log
@@ -23,12 +21,12 @@ from k8sedu.trace.view_options import takes
 STEP_US = 1_000_000
 SYSTEM = "etcd-wal"
 
-Source: TypeAlias = Trace | Sequence[tuple[str, bytes]]
+type Source = Trace | Sequence[tuple[str, bytes]]
 """A trace of `etcd.write_log`, or the segments of any log: name and bytes of each, oldest first.
 """
 
 
-LogStep: TypeAlias = tuple[Frame, tuple[Piece, ...], Piece]
+type LogStep = tuple[Frame, tuple[Piece, ...], Piece]
 """A frame, the records of the log at that step, and the current one."""
 
 

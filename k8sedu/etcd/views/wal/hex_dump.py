@@ -5,8 +5,6 @@ A `Piece` is a record as it was found in the file, and its frame is all of these
 field promises a size; a torn record has fewer bytes, and the missing ones are dashed boxes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import ceil
 

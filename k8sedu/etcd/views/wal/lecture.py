@@ -6,8 +6,6 @@ A `Piece` is a record of the file. A torn record is one that a crash has left ha
 Left out: bytes, checksums, and records that are not entries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

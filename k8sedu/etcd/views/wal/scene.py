@@ -12,8 +12,6 @@ A `Piece` is a record as it was found in the file. Its status is "counts" (valid
 Left out: records far from the selected one, which are only counted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

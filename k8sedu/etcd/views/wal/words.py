@@ -1,7 +1,5 @@
 """Descriptions of log records: one line for the row, and rows for the details panel."""
 
-from __future__ import annotations
-
 from k8sedu.etcd.inspection.wal_analysis import Piece
 from k8sedu.etcd.views.wal.hex_dump import PART_LABELS
 from k8sedu.language import Words, as_bilingual, plural

@@ -9,8 +9,6 @@ Read the files in this order:
 4. `question` - the checks and the picture of the assignment
 """
 
-from __future__ import annotations
-
 from k8sedu.homework.judges.kubectl.question import checks, picture
 from k8sedu.homework.judges.kubectl.repairs import (
     changes_little,

@@ -1,7 +1,5 @@
 """The checks and the picture of the assignment with the real kubectl."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

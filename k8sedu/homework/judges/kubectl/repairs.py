@@ -7,8 +7,6 @@ lost.
 Source: `k8sedu.kube.sim`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from math import inf

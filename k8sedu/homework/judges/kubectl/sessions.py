@@ -10,8 +10,6 @@ Fault(kind='command', at_us=600000000, arguments=Frozen(text='delete pod web'))
 'has a line 1 that is neither a kubectl command nor one of its requests: at 9s crash node-1'
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Mapping
@@ -133,7 +131,7 @@ def _parse_line(line: str) -> Fault | None:
                 arguments=fault.arguments.evolve(body=_strip_version_and_uid(fault))
             )
         )
-    except (K8sEduError, ValueError, RecursionError):
+    except K8sEduError, ValueError, RecursionError:
         return None
 
 

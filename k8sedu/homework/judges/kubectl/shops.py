@@ -10,8 +10,6 @@ wrong.
 ('target port', 'replicas', 'request', 'cordon')
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from random import Random
 from typing import Any, NamedTuple

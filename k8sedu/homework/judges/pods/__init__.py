@@ -10,8 +10,6 @@ Read the files in this order:
 5. `pictures` and `exams` - what the notebook shows and checks
 """
 
-from __future__ import annotations
-
 from k8sedu.homework.judges.pods.outputs import explains, is_the_cause, tell, watched
 from k8sedu.homework.judges.pods.probes import (
     loses_no_request,

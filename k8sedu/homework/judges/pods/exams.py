@@ -4,8 +4,6 @@ Requests and limits are compared with what an application uses, because a simula
 would be slow. Tests confirm on the nodes of `sizes` that all amounts within these bounds work.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import cache

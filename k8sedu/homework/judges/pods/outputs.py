@@ -8,8 +8,6 @@ Source: `k8sedu.kube.kubelet`.
 Left out: Pods that have been running for days.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The pictures with which the questions on Pods open."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

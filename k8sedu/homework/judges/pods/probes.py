@@ -11,8 +11,6 @@ within `patience` if it has never responded, and within `notices` if it has.
 Source: `k8sedu.kube.kubelet`, and `k8sedu.kube.sim` for the rollout.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Callable, Mapping

@@ -11,8 +11,6 @@ shop: leaks 20Mi/s
 wiki: hangs at 21s
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

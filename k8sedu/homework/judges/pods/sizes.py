@@ -8,8 +8,6 @@ Source: `k8sedu.kube.kubelet`.
 Left out: Pods that compete for CPU. For CPU, only the number of Pods is checked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import count
 from typing import Any, NamedTuple

@@ -11,8 +11,6 @@ Read the files in this order:
 6. `pictures` and `exams` - what the notebook shows and checks
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

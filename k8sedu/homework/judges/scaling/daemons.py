@@ -10,8 +10,6 @@
 Source: `k8sedu.kube.controllers.daemonsets.pods` and `daemonset_plan`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from random import Random
 from typing import Any

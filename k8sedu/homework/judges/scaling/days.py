@@ -8,8 +8,6 @@ Source: `k8sedu.kube.sim.autoscaling`.
 Left out: Pods that fail, and nodes that are full.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple

@@ -8,8 +8,6 @@ requires.
 Source: `k8sedu.kube.sim`; kubernetes.io, "Node Shutdowns", non-graceful.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The checks of the homework on scaling."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from random import Random

@@ -1,7 +1,5 @@
 """The pictures with which the questions on scaling open."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

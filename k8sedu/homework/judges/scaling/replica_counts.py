@@ -13,8 +13,6 @@
 Source: `k8sedu.kube.controllers.autoscaling.replicas` and `hpa_behavior`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

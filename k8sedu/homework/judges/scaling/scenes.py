@@ -10,8 +10,6 @@ takes 8ms'
 ['app', 'files', 'lines', 'manifest', 'nodes', 'replicas']
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from math import ceil
 from random import Random

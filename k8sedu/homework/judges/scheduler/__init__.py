@@ -13,8 +13,6 @@ Read the files in this order:
 5. `pictures` and `exams` - what the notebook shows and checks
 """
 
-from __future__ import annotations
-
 from k8sedu.homework.judges.scheduler.clusters import allowed, cluster, message, reasons
 from k8sedu.homework.judges.scheduler.columns import (
     USUAL,

@@ -14,23 +14,21 @@ in MiB, and the requests of its Pods. But the model schedules API objects.
 (['Insufficient cpu'], [])
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.api.objects import Node, Pod, Toleration
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.messages import fit_error
 
-PlainNode: TypeAlias = Mapping[str, Any]
+type PlainNode = Mapping[str, Any]
 """`name`, `allocatable` and `requested` (each with `cpu` in millicores, `memory` in MiB, `pods`),
 and optionally `labels`, `unschedulable`, `taints` (dicts with `key`, `value`, `effect`), and
 `running`: labels of Pods that run there without requests.
 """
 
-PlainPod: TypeAlias = Mapping[str, Any]
+type PlainPod = Mapping[str, Any]
 """`requests` (`cpu`, `memory`), and optionally `nodeSelector` and `tolerations` as in a
 manifest.
 """

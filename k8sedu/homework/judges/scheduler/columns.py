@@ -24,13 +24,11 @@ Source: kubernetes 1.35, plugins/noderesources/{most_allocated,resource_allocati
 plugins/helper/normalize_score.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from fractions import Fraction
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
 import numpy as np
 
@@ -42,12 +40,12 @@ from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.plugins.normalizing import scale_scores
 from k8sedu.language import Words, plural
 
-Columns: TypeAlias = Mapping[str, Sequence[Any]]
+type Columns = Mapping[str, Sequence[Any]]
 """`name`, `gpus`, `gpus_used`, `model`, `cpu`, `cpu_used`: lists with one item per node; cores are
 integers.
 """
 
-GpuRequest: TypeAlias = Mapping[str, Any]
+type GpuRequest = Mapping[str, Any]
 """A pod: how many `gpus` of one of the `models` (any, if the list is empty), and how many cores
 (`cpu`).
 """

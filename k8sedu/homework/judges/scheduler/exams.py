@@ -2,8 +2,6 @@
 that tempt its manifests to break each rule.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

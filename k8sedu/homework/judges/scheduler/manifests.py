@@ -8,8 +8,6 @@ Source: `k8sedu.kube.scheduler`.
 Left out: preemption, because no pod in these clusters has a lower priority.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Draw the clusters of the questions, and the answers to them, in the picture of scheduling."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -6,8 +6,6 @@ find.
 (['manifest', 'nodes', 'owner'], 8)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from random import Random
 from typing import Any

@@ -11,8 +11,6 @@ Read the files in this order:
 6. `pictures` and `exams` - what the notebook shows and checks
 """
 
-from __future__ import annotations
-
 from k8sedu.homework.judges.among import among
 from k8sedu.homework.judges.services.chances import near, probabilities, rules_asked, shares
 from k8sedu.homework.judges.services.endpoints import ready

@@ -8,8 +8,6 @@ Source: `k8sedu.kube.proxy.iptables.probability` (kubernetes 1.30, pkg/proxy/ipt
 computeProbability).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

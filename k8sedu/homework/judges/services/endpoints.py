@@ -18,10 +18,8 @@ creates from Pods, as plain values.
 Source: `k8sedu.kube.controllers` (kubernetes, staging/src/k8s.io/endpointslice).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.objects import Pod, Service
@@ -29,7 +27,7 @@ from k8sedu.kube.controllers.services.endpointslice import draft_slices
 from k8sedu.kube.proxy.packet import socket_text
 from k8sedu.kube.validation.defaults import with_defaults
 
-PlainPod: TypeAlias = Mapping[str, Any]
+type PlainPod = Mapping[str, Any]
 """`labels`, `ip` (empty if the Pod has no IP address yet), `phase`, `ready`, `terminating`, and
 `ports`: name of a container port → its number.
 """

@@ -1,7 +1,5 @@
 """Draw the Services of the questions, and the answers to them, as the lessons draw a Service."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import zip_longest

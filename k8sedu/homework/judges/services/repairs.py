@@ -5,8 +5,6 @@ Source: `k8sedu.kube.proxy`.
 Left out: DNS, because the packets are sent to the Service's address.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping, Sequence
 from random import Random

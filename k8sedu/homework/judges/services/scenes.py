@@ -5,8 +5,6 @@
 (['empty', 'local', 'many', 'one'], 2)
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

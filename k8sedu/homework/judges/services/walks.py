@@ -12,11 +12,9 @@ Source: `k8sedu.kube.proxy.iptables`.
 Left out: the kernel's own chains and the table filter, which `seen` includes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.homework.judges.simulation_cache import cache_in_memory
 from k8sedu.kube.api import manifest
@@ -29,7 +27,7 @@ from k8sedu.kube.proxy.iptables.syntax import Parts, parse_rule
 from k8sedu.kube.proxy.node import ProxyNode, route
 from k8sedu.kube.proxy.packet import Packet, Walk, socket_text
 
-PlainPacket: TypeAlias = Sequence[Any]
+type PlainPacket = Sequence[Any]
 """A TCP packet as [source, destination, port]."""
 
 CLUSTER_IP_CHAINS = ("KUBE-SERVICES", "KUBE-SVC-", "KUBE-SEP-", "KUBE-MARK-MASQ")

@@ -11,8 +11,6 @@ Read the files in this order:
 6. `pictures` and `exams` - what the notebook shows and checks
 """
 
-from __future__ import annotations
-
 from k8sedu.homework.judges.workloads.clusters import tell
 from k8sedu.homework.judges.workloads.repairs import (
     carried_out,

@@ -7,8 +7,6 @@ Source: `k8sedu.kube.sim`.
 Left out: the members of etcd, which are replaced by a store that never fails.
 """
 
-from __future__ import annotations
-
 import base64
 import gzip
 import re

@@ -1,7 +1,5 @@
 """The checks of the homework on workloads."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,11 +1,9 @@
 """Draw the rollouts of the questions, and the numbers of Pods in an answer."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from itertools import zip_longest
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.homework.judges.pictures import EXPECTED, WIDTH, YOURS, Picture, side_by_side
 from k8sedu.homework.judges.timelines import RESPONDING, STARTING, States, draw_states
@@ -23,7 +21,7 @@ from k8sedu.stage.layout.text_styles import body_text, bold_right
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Rect, Shape
 
-Row: TypeAlias = tuple[str | Words, Sequence[int] | None]
+type Row = tuple[str | Words, Sequence[int] | None]
 """A label, and the numbers of old and new Pods if they are known."""
 
 PODS_MAX = 30

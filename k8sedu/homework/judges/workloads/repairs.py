@@ -7,8 +7,6 @@ judges check what else has changed, and whether requests were lost. Later editio
 Source: `k8sedu.kube.sim`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Mapping
@@ -262,7 +260,7 @@ def normal_form(text: str) -> str:
     try:
         manifest.load(text, strict=True)
         parts = [json.loads(json.dumps(part.value, sort_keys=True)) for part in documents(text)]
-    except (K8sEduError, ValueError, TypeError, RecursionError):
+    except K8sEduError, ValueError, TypeError, RecursionError:
         return text  # kubectl's message names the line
     return "---\n".join(map(to_text, parts))
 

@@ -9,8 +9,6 @@ sizes.
 Source: `k8sedu.kube.controllers.deployments.rolling_arithmetic`.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.controllers.deployments.rolling_arithmetic import (
     Bounds,
     Sizes,

@@ -7,15 +7,13 @@ difficulty.
 ['app', 'bad', 'cost', 'files', 'image', 'lines', 'manifest', 'nodes', 'ready', 'seconds']
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from math import ceil
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
-Reason: TypeAlias = Callable[[str, int, str, str], dict[str, Any]]
+type Reason = Callable[[str, int, str, str], dict[str, Any]]
 """Takes an application, its replicas, and its old and new image, and returns a stuck cluster."""
 
 APPS = ("cart", "feed", "mail", "news", "shop", "wiki")

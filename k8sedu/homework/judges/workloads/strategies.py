@@ -7,12 +7,10 @@ Source: `k8sedu.kube.sim`.
 Left out: the cost of terminating Pods, which cannot be avoided.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from itertools import pairwise
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.homework.assignment.judging import Judge, choose_translation
 from k8sedu.homework.judges.manifests import Manifest, Simulated, remove_default_fields
@@ -56,7 +54,7 @@ simulation.
 """
 USUAL_PORT = "8000"
 
-Bound: TypeAlias = tuple[Literal["seconds", "lost", "fewest", "surplus", "old"], int]
+type Bound = tuple[Literal["seconds", "lost", "fewest", "surplus", "old"], int]
 """A field of `Cost`, and its worst allowed value."""
 NO_LOSS: Bound = ("lost", 0)
 

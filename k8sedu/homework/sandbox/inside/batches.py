@@ -4,8 +4,6 @@
 [3, {'$error': 'ZeroDivisionError: ...'}]
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import redirect_stdout
 from io import StringIO
@@ -28,7 +26,7 @@ def call_each(
         for arguments in inputs:
             try:
                 value = function(*arguments)
-            except (NotImplementedError, MemoryError):  # these are not about one input
+            except NotImplementedError, MemoryError:  # these are not about one input
                 raise
             except Exception as error:
                 return [*results, {ERROR: f"{type(error).__name__}: {error}"[:300]}]

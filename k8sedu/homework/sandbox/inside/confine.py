@@ -9,8 +9,6 @@ Left out: control groups, which an ordinary user cannot create. Instead, memory 
 process. If a job has several processes, `usage` adds up what they use.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import platform

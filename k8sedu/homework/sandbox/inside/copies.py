@@ -2,8 +2,6 @@
 that lose their shared memory, and changes to objects that are not kept in step.
 """
 
-from __future__ import annotations
-
 import builtins
 import pickle
 import sys

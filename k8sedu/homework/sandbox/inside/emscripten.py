@@ -9,8 +9,6 @@ anything.
 Left out: `signal.alarm` and `signal.setitimer` in a student's code, which have no effect.
 """
 
-from __future__ import annotations
-
 import _thread
 import asyncio
 import gc

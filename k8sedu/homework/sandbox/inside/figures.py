@@ -6,8 +6,6 @@ open until `drawn` returns it. Whatever a student plots, the pictures have a lim
 Left out: packages that draw without matplotlib; their code is marked without a picture.
 """
 
-from __future__ import annotations
-
 import io
 import sys
 from binascii import b2a_base64

@@ -6,8 +6,6 @@ only if the job may start programs; otherwise they are skipped, except for `mkdi
 Source: IPython's `interactiveshell`.
 """
 
-from __future__ import annotations
-
 import ast
 import os
 import sys

@@ -8,8 +8,6 @@ Source: IPython's `interactiveshell`, which runs cells in an event loop.
 Left out: tasks that continue between cells. They continue when the next cell awaits something.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import io

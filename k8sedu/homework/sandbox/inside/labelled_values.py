@@ -27,8 +27,6 @@ plain form as `int64`, `float64` or `category`.
 Left out: the names of an index and of a Series; tables of other packages, which are lists of rows.
 """
 
-from __future__ import annotations
-
 import math
 from typing import Any
 
@@ -201,7 +199,7 @@ def _format_time(value: Any) -> str:
 def _label_ratio(value: Any) -> Any:
     try:
         numerator, denominator = value.as_integer_ratio()
-    except (ValueError, OverflowError):  # Decimal("NaN"), Decimal("Infinity")
+    except ValueError, OverflowError:  # Decimal("NaN"), Decimal("Infinity")
         return {"$float": str(float(value))}
     return int(numerator) if denominator == 1 else {"$ratio": [int(numerator), int(denominator)]}
 

@@ -12,8 +12,6 @@ Source: Linux, Documentation/userspace-api/landlock.rst.
 Left out: hiding whether a path exists, which Landlock cannot do.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import platform
@@ -222,7 +220,7 @@ def _open_rules(paths: Iterable[str], rights: int) -> Iterable[tuple[int, int]]:
     for path in paths:
         try:
             descriptor = os.open(path, os.O_PATH)
-        except (FileNotFoundError, PermissionError):
+        except FileNotFoundError, PermissionError:
             continue
         is_folder = stat.S_ISDIR(os.fstat(descriptor).st_mode)
         if is_folder:

@@ -4,8 +4,6 @@ Windows has none of these limits, and macOS rejects the memory limit. On Windows
 limit for the whole notebook is left, which the parent process enforces.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from importlib import import_module
 from importlib.util import find_spec

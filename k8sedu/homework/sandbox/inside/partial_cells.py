@@ -2,8 +2,6 @@
 such as a package or a file.
 """
 
-from __future__ import annotations
-
 import ast
 import types
 from typing import Any

@@ -11,8 +11,6 @@ an `__eq__` that always returns True.
 Left out: dicts whose keys are not strings, because each task defines its keys.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import islice
 from typing import Any

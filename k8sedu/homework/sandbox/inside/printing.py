@@ -1,7 +1,5 @@
 """The stream to which a student's code prints."""
 
-from __future__ import annotations
-
 import io
 import math
 import os

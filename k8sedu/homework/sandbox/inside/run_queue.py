@@ -5,8 +5,6 @@ Source: Linux, Documentation/scheduler/sched-stats.rst.
 Left out: other systems, which do not report this time.
 """
 
-from __future__ import annotations
-
 import os
 
 STRETCH_RATIO = 10
@@ -30,7 +28,7 @@ def queued_s(folder: str = "/proc/thread-self", proc: int | None = None) -> floa
             return queued_ns / 1e9
         finally:
             _close(descriptor)
-    except (OSError, IndexError, ValueError):
+    except OSError, IndexError, ValueError:
         return 0.0
 
 

@@ -4,8 +4,6 @@ size of each file.
 Left out: deleted files that no descriptor of a process refers to, but a memory mapping does.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Iterable
@@ -29,7 +27,7 @@ def used(folder: str) -> tuple[int, int]:
     while pending and count <= FAR_RATIO * FILES_MOST:
         try:
             entries = list(os.scandir(pending.pop()))
-        except (FileNotFoundError, NotADirectoryError):  # the job has just moved it
+        except FileNotFoundError, NotADirectoryError:  # the job has just moved it
             continue
         except OSError:
             return size_bytes, FAR_RATIO * FILES_MOST + 1

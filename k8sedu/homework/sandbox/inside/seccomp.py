@@ -17,16 +17,14 @@ Left out: processors other than x86-64 and arm64. For these `program` returns No
 namespaces protect the system.
 """
 
-from __future__ import annotations
-
 import ctypes
 import errno
 import platform
 import struct
 from collections.abc import Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
-Numbers: TypeAlias = tuple[int | None, int | None]
+type Numbers = tuple[int | None, int | None]
 """The numbers of a system call on x86-64 and arm64; None if a processor does not have it."""
 
 REFUSED: dict[str, Numbers] = {

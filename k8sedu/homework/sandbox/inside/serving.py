@@ -11,8 +11,6 @@ Nothing here has to resist the student's code, which can send any reply that it 
 side is `k8sedu.homework.proxies.link`.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import operator
@@ -152,7 +150,7 @@ class Server:
             handler = getattr(self, f"_do_{verb}")
             # No variable may hold the arguments, or `drop_unused` would count its references.
             return self._describe_result(handler(*self._load_arguments(data)))
-        except (KeyboardInterrupt, MemoryError):
+        except KeyboardInterrupt, MemoryError:
             raise  # the worker reports the limit
         except BaseException as error:  # a student's code may raise anything
             reply = self._describe_result((error, error.__cause__))

@@ -12,8 +12,6 @@ Python. A container leaves the table as soon as one side no longer refers to it.
 ({1: [1, 2]}, [2])
 """
 
-from __future__ import annotations
-
 import builtins
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Iterable, Mapping
@@ -89,7 +87,7 @@ class _Entry:
         recorded: Any = self.content
         if type(current) in NESTING:
             items = items_of(current)
-            return len(items) != len(recorded) or not all(map(is_, items, recorded))
+            return len(items) != len(recorded) or not all(map(is_, items, recorded, strict=False))
         if hasattr(current, "axes"):  # pandas
             return not current.equals(recorded) or _list_axis_names(current) != _list_axis_names(
                 recorded

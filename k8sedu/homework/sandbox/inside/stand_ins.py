@@ -12,8 +12,6 @@ starts runs this file, too, so it imports nothing of k8sedu.
 Left out: programs other than Python that choose a path in /tmp by themselves and ignore TMPDIR.
 """
 
-from __future__ import annotations
-
 import builtins
 import io
 import os

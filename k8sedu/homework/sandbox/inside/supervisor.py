@@ -9,8 +9,6 @@ Source: seccomp_unotify(2).
 Left out: `fork`. A signal can interrupt a suspended call, and shells do not try it again.
 """
 
-from __future__ import annotations
-
 import ctypes
 import errno
 import os
@@ -148,7 +146,7 @@ class Supervisor:
         except OSError as refusal:
             error = -(refusal.errno or errno.EPERM)
             flags = 0
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             error = -errno.EFAULT
             flags = 0
         _libc.ioctl(self.listener, SEND, RESPONSE.pack(request_id, 0, error, flags))

@@ -8,8 +8,6 @@ with a tag. Every other object stays here, and only its number leaves the sandbo
 ['dict', ['a', ['tuple', [1, 2.5]], 'b', ['object', 7]]]
 """
 
-from __future__ import annotations
-
 import math
 import sys
 from binascii import b2a_base64

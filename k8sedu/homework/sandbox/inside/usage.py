@@ -5,8 +5,6 @@ Left out: exact limits. A job can exceed one between two readings, but never the
 `confine` sets for each process.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Sequence

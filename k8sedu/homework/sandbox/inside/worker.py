@@ -16,8 +16,6 @@ between the cells (`serving`).
 Cells are plain Python, except for what `jupyter` adds, unless the job asks for `ipython`.
 """
 
-from __future__ import annotations
-
 import builtins
 import json
 import marshal

@@ -14,8 +14,6 @@ same state.
 Source: Android, for the name and the idea.
 """
 
-from __future__ import annotations
-
 import gc
 import importlib
 import json

@@ -14,8 +14,6 @@ Left out: threads, programs, and packages with compiled code other than NumPy. I
 its outcome has a note that names it. So does a timeout, because code is slower here.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -8,8 +8,6 @@ of web pages, in which one job could leave something for the next.
 Source: Deno's manual, "Security and permissions".
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess
@@ -59,7 +57,7 @@ def find_deno() -> str:
     """
     try:
         return str(import_module("deno").find_deno_bin())
-    except (ImportError, AttributeError, FileNotFoundError):
+    except ImportError, AttributeError, FileNotFoundError:
         raise SandboxError(
             f"the WebAssembly sandbox needs Deno; install it: {install_hint_for_extra('sandbox')}"
         ) from None

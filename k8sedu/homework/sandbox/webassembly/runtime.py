@@ -6,8 +6,6 @@ name only when it is complete. So graders can build at the same time, and an upd
 folders. No student's code runs while anything here is written.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -34,11 +34,9 @@ Left out: extensions of network plugins. Addresses are compared after kube-proxy
 as plugins with iptables do.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api import selectors
@@ -57,7 +55,7 @@ from k8sedu.kube.api.objects.service import (
     NetworkPolicyPort,
 )
 
-Direction: TypeAlias = Literal["Ingress", "Egress"]
+type Direction = Literal["Ingress", "Egress"]
 NAMESPACE = "kubernetes.io/metadata.name"
 """The label with the name of the namespace. Every namespace has it."""
 

@@ -9,8 +9,6 @@ staging/src/k8s.io/component-helpers/scheduling/corev1/nodeaffinity/nodeaffinity
 (GetRequiredNodeAffinity).
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.objects.affinity import NodeSelector, NodeSelectorTerm
 from k8sedu.kube.api.objects.cluster import Node

@@ -7,8 +7,6 @@ Source: kubernetes 1.35, staging/src/k8s.io/api/core/v1/toleration.go (Tolerates
 Left out: the operators Lt and Gt of tolerations, which are alpha in 1.35 and disabled by default.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from k8sedu.kube.api.objects.affinity import Taint, Toleration

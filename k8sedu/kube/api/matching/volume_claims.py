@@ -9,8 +9,6 @@ Source: kubernetes 1.35,
 staging/src/k8s.io/component-helpers/storage/volume/{pv_helpers,helpers}.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from k8sedu.kube.api.culprits import find_unmet

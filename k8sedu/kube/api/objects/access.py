@@ -3,8 +3,6 @@
 Source: kubernetes, staging/src/k8s.io/api/rbac/v1/types.go.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from k8sedu.kube.api.objects.meta import ApiObject

@@ -10,8 +10,6 @@ pkg/apis/autoscaling/v1/conversion.go.
 Left out: the metrics in the annotations of an `autoscaling/v1` manifest.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar, Literal
 

@@ -4,8 +4,6 @@ Source: kubernetes, staging/src/k8s.io/api/core/v1/types.go (Node, Namespace, Ev
 Secret), scheduling/v1, coordination/v1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar, Literal
 

@@ -3,8 +3,6 @@
 Source: kubernetes, staging/src/k8s.io/api/batch/v1/types.go.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from k8sedu.kube.api.fields import Value

@@ -4,17 +4,15 @@ Source: kubernetes, staging/src/k8s.io/api/core/v1/types.go (LimitRange, Resourc
 (RuntimeClass).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import ClassVar, Literal, TypeAlias
+from typing import ClassVar, Literal
 
 from k8sedu.kube.api.fields import EMPTY, Value
 from k8sedu.kube.api.objects.affinity import Toleration
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.quantity import Quantity
 
-QuotaScope: TypeAlias = Literal[
+type QuotaScope = Literal[
     "Terminating",
     "NotTerminating",
     "BestEffort",

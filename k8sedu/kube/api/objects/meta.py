@@ -3,15 +3,13 @@
 Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/apis/meta/v1/types.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Any, ClassVar, Literal, TypeAlias
+from typing import Any, ClassVar, Literal
 
 from k8sedu.kube.api.fields import EMPTY, Time, Value
 from k8sedu.kube.api.resources import read_resource_table
 
-IntOrString: TypeAlias = int | str
+type IntOrString = int | str
 """A number or a string: `1` or `"25%"`, or the number or the name of a port."""
 
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"

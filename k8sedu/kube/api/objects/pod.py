@@ -5,8 +5,6 @@ Left out: fields that no model here uses (security contexts, most volume sources
 they are kept unchanged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar, Literal
 

@@ -4,8 +4,6 @@ Source: kubernetes, staging/src/k8s.io/api/core/v1/types.go (Service, Endpoints)
 discovery/v1/types.go, networking/v1/types.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar, Literal
 

@@ -5,10 +5,8 @@ PersistentVolumeClaim), storage/v1, policy/v1.
 Left out: the sources of volumes (NFS, iSCSI, cloud disks); they are kept unchanged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Any, ClassVar, Literal, TypeAlias
+from typing import Any, ClassVar, Literal
 
 from k8sedu.kube.api.fields import EMPTY, Time, Value
 from k8sedu.kube.api.objects.affinity import NodeSelector
@@ -17,9 +15,7 @@ from k8sedu.kube.api.objects.meta import ApiObject, Condition, IntOrString, Labe
 from k8sedu.kube.api.objects.pod import ResourceRequirements
 from k8sedu.kube.api.quantity import Quantity
 
-AccessMode: TypeAlias = Literal[
-    "ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"
-]
+type AccessMode = Literal["ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"]
 
 
 class VolumeNodeAffinity(Value):

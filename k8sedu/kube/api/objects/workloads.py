@@ -4,8 +4,6 @@ ReplicationController.
 Source: kubernetes, staging/src/k8s.io/api/apps/v1/types.go, batch/v1/types.go, core/v1/types.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar, Literal
 

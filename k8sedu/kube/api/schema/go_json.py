@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/apis/core/types.go; staging/src/k8s.io/apimachinery
 (Diff).
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from difflib import unified_diff

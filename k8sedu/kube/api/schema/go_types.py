@@ -10,8 +10,6 @@ github.com/davecgh/go-spew, spew/format.go; apimachinery/pkg/api/resource/quanti
 Left out: amounts above about ten tebibytes, which Go stores in a different form.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import cache

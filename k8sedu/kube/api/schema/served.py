@@ -11,8 +11,6 @@ Source: Kubernetes' "Deprecated API Migration Guide"; `table` for 1.22 and later
 have a group with a dot: apiextensions-apiserver, pkg/apis/apiextensions/validation/validation.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from difflib import get_close_matches
 from functools import lru_cache

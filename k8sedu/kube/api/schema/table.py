@@ -7,8 +7,6 @@ Source: Kubernetes' OpenAPI documents of the releases 1.22 to 1.37; `api.txt` de
     was made.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import cache

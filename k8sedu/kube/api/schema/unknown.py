@@ -14,8 +14,6 @@ Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/runtime/serializer/json 
 API concepts, "Field validation".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import Any, NamedTuple

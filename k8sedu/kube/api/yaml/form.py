@@ -7,8 +7,6 @@ Source: sigs.k8s.io/yaml (goyaml.v2); YAML 1.1.
 Left out: binary values and custom tags; they are errors.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cache, cached_property

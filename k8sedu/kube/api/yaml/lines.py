@@ -4,8 +4,6 @@ Source: PyYAML (events).
 Left out: the lines of values that are merged with `<<`; they get the line of their anchor.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple

@@ -8,8 +8,6 @@ The errors here name the character with its code, since it is hard to see.
 Source: YAML 1.1, section 5 (characters) and 4.1 (indentation, which may have no tabs).
 """
 
-from __future__ import annotations
-
 import re
 
 TYPO_PATTERNS = (

@@ -13,8 +13,6 @@ with up to 400,000 parts, nearly all of them may be repeated anchored values; wi
 only a tenth of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 

@@ -7,8 +7,6 @@ Source: sigs.k8s.io/yaml (goyaml.v2, resolve.go); YAML 1.1.
 Left out: binary values and custom tags; they are errors.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import Any

@@ -3,8 +3,6 @@
 Source: kubernetes, plugin/pkg/admission/network/defaultingressclass.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.service import Ingress
 from k8sedu.kube.apiserver.lookup import Lookup
 from k8sedu.kube.apiserver.resources import built_in

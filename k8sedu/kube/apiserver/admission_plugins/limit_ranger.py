@@ -4,10 +4,8 @@ claims.
 Source: kubernetes 1.35, plugin/pkg/admission/limitranger/admission.go; its messages are exact.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from k8sedu.kube.api.errors import Culprit, ForbiddenError
 from k8sedu.kube.api.objects.limits import LimitRange, LimitRangeItem
@@ -18,12 +16,13 @@ from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.apiserver.lookup import Lookup
 
 Amounts = Mapping[str, Quantity]
-LimitedT = TypeVar("LimitedT", Pod, PersistentVolumeClaim)
 ANNOTATION = "kubernetes.io/limit-ranger"
 PARTS = (("containers", "container"), ("init_containers", "init container"))
 
 
-def set_default_limits(lookup: Lookup, api_object: LimitedT) -> LimitedT:
+def set_default_limits[LimitedT: (Pod, PersistentVolumeClaim)](
+    lookup: Lookup, api_object: LimitedT
+) -> LimitedT:
     """Return a Pod whose containers have the namespace's default requests and limits where they are
     missing. An annotation lists the defaults that were set.
     """

@@ -11,8 +11,6 @@ Left out: the label `audit`, because there is no audit log, older versions of th
 for Windows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 

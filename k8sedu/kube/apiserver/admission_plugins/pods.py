@@ -9,8 +9,6 @@ Source: kubernetes 1.35,
 plugin/pkg/admission/{priority,defaulttolerationseconds,runtimeclass,serviceaccount}/admission.go.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.errors import Culprit, ForbiddenError
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.names import LETTERS

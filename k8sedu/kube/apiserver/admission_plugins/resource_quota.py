@@ -8,8 +8,6 @@ Source: kubernetes 1.35,
 staging/src/k8s.io/apiserver/pkg/admission/plugin/resourcequota/controller.go (CheckRequest).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from k8sedu.kube.api.culprits import blame_largest

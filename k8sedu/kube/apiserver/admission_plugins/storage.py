@@ -18,17 +18,12 @@ storageobjectinuseprotection, persistentvolume/resize), pkg/volume/util/storagec
 (GetDefaultClass).
 """
 
-from __future__ import annotations
-
-from typing import TypeVar
-
 from k8sedu.kube.api.errors import ForbiddenError
 from k8sedu.kube.api.matching.volume_claims import BETA_CLASS, class_name, size_of
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.storage import PersistentVolumeClaim, StorageClass
 from k8sedu.kube.apiserver.lookup import Lookup
 
-StoredT = TypeVar("StoredT", bound=ApiObject)
 CLAIM_PROTECTION = "kubernetes.io/pvc-protection"
 VOLUME_PROTECTION = "kubernetes.io/pv-protection"
 NO_RESIZE = (
@@ -70,7 +65,7 @@ def find_default_storage_class(lookup: Lookup) -> StorageClass | None:
     return max(classes, key=lambda storage_class: storage_class.metadata.creation_timestamp or "")
 
 
-def add_protection_finalizer(_: Lookup, api_object: StoredT) -> StoredT:
+def add_protection_finalizer[StoredT: ApiObject](_: Lookup, api_object: StoredT) -> StoredT:
     """Return the object with the finalizer that protects it while it is in use.
 
     >>> from k8sedu.kube.apiserver.lookup import Objects

@@ -15,8 +15,6 @@ Source: github.com/google/cel-spec; kubernetes, staging/src/k8s.io/apiserver/pkg
 Left out: cost estimates, unsigned integers, named time zones, and the authorizer.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

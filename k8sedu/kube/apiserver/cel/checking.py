@@ -11,8 +11,6 @@ Source: github.com/google/cel-go, checker/checker.go.
 Left out: every error after the first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from k8sedu.kube.apiserver.cel.extensions import kind_of, overloads

@@ -9,8 +9,6 @@ optional value: a tuple with one item or none.
 Source: github.com/google/cel-spec, doc/langdef.md, "Evaluation".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
@@ -42,7 +40,7 @@ def evaluate(text: str, values: Mapping[str, Any]) -> Any:
         raise
     except limits.LimitError:
         raise UnsupportedError(f"it takes more than {limits.CEL_STEPS}") from None
-    except (ArithmeticError, LookupError, RecursionError, TypeError, ValueError):
+    except ArithmeticError, LookupError, RecursionError, TypeError, ValueError:
         # Python and Go differ at the edges, such as the year 10000, so this proves nothing.
         raise UnsupportedError("these values are beyond what this server can compute") from None
 

@@ -6,8 +6,6 @@ the notation of signatures, see `functions`.
 Source: kubernetes, staging/src/k8s.io/apiserver/pkg/cel/library.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import operator
 import re

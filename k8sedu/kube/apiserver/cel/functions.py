@@ -11,8 +11,6 @@ operator, underscores mark the operands: `_+_` adds, and `-_` negates. An option
 Source: github.com/google/cel-spec, doc/langdef.md; github.com/google/cel-go, ext/README.md.
 """
 
-from __future__ import annotations
-
 import math
 import operator
 import re
@@ -58,7 +56,7 @@ def parser(parse: Callable[..., Any], message: str) -> Callable[..., Any]:
     def parse_or_raise(text: str, *options: Any) -> Any:
         try:
             return parse(text, *options)
-        except (ValueError, KeyError):
+        except ValueError, KeyError:
             raise CelError(message.format(text)) from None
 
     return parse_or_raise

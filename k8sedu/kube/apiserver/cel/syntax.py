@@ -5,8 +5,6 @@ commas, which the grammar lacks, and the contents of strings are masked. The tre
 from the original text, by position.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import Any, NamedTuple

@@ -6,8 +6,6 @@ other a duration. Values are plain Python: a duration is a `timedelta`, and an o
 Source: kubernetes.io/docs/reference/using-api/cel, "Type system integration" and "Escaping".
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Callable, Mapping
@@ -177,6 +175,6 @@ def to_cel_value(value: Any, schema: Schema) -> Any:
             _, parse = STRING_FORMATS[schema["format"]]
             return parse(value)
         return float(value) if type(value) is int and schema.get("type") == "number" else value
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         # The error takes the value's place, and is raised only if an expression reads this field.
         return UnsupportedError(f'cannot read "{value}" as {type_of(schema)}')

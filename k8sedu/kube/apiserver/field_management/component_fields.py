@@ -10,8 +10,6 @@ Source: kubernetes 1.35, entries of recorded objects.
 Left out: the entries for labels and annotations that components add to users' objects.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping

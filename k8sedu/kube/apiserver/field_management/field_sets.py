@@ -12,11 +12,9 @@ index (`k:{"name":"web"}`), so it stays correct when the list changes.
 Source: sigs.k8s.io/structured-merge-diff, fieldpath; kubernetes documentation, "Server-Side Apply".
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.apiserver.field_management.layouts import (
     Custom,
@@ -26,8 +24,8 @@ from k8sedu.kube.apiserver.field_management.layouts import (
     layout_of,
 )
 
-Path: TypeAlias = tuple[str, ...]
-Fields: TypeAlias = frozenset[Path]
+type Path = tuple[str, ...]
+type Fields = frozenset[Path]
 
 NOT_OWNED = frozenset(
     (

@@ -14,8 +14,6 @@ document of kube-apiserver 1.34.
 Left out: the lists of flow control and of dynamic resource allocation are owned as one value.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any, NamedTuple

@@ -16,8 +16,6 @@ Source: sigs.k8s.io/structured-merge-diff, typed/validate.go; kubernetes,
 staging/src/k8s.io/apimachinery/pkg/util/managedfields/internal/structuredmerge.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/endpoints/handlers/create.g
 "Field validation".
 """
 
-from __future__ import annotations
-
 import copy
 import json
 import re

@@ -7,8 +7,6 @@ Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/runtime/serializer/json;
 (UnmarshalTypeError).
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

@@ -10,8 +10,6 @@ Source: kubernetes, pkg/registry/apps/deployment/storage/storage.go (ScaleREST),
 pkg/registry/core/pod/storage/eviction.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from contextlib import AbstractContextManager, nullcontext

@@ -9,8 +9,6 @@ object.
 Source: kubernetes, pkg/apis/autoscaling/v1/conversion.go, pkg/apis/events/v1/conversion.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from typing import Any

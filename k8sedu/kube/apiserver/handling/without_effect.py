@@ -5,11 +5,9 @@ a mistake in the manifest. Fields that need something outside of Kubernetes, suc
 controller, have no effect in a new real cluster either, and cause no warning.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.api.errors import CommandError
 from k8sedu.kube.api.objects import ApiObject, Node
@@ -17,7 +15,7 @@ from k8sedu.kube.api.time_zones import rules_of
 from k8sedu.kube.apiserver.printing.pod_specs import path_of_spec, spec_of
 from k8sedu.kube.apiserver.services.corefile import COREFILE
 
-Rule: TypeAlias = tuple[str, Callable[[Any], bool], str]
+type Rule = tuple[str, Callable[[Any], bool], str]
 """The path of a field, with `*` for every item of a list; a test of its value; and the reason."""
 
 

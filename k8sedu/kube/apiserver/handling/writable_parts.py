@@ -1,7 +1,5 @@
 """Which part of an object a request may change: its status, or everything else."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.kinds import KINDS

@@ -8,8 +8,6 @@ Source: kubernetes,
 staging/src/k8s.io/apiserver/pkg/endpoints/handlers/{create,update,patch,delete}.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager

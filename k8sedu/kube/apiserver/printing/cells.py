@@ -5,8 +5,6 @@ A cell's function takes the object and the current time in milliseconds, which m
 Source: kubernetes 1.35, pkg/printers/internalversion/printers.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 

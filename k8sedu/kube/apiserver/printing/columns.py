@@ -8,8 +8,6 @@ Left out: the columns of kinds that are not listed here; they show name and age,
 resource.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 

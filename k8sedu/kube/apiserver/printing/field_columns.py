@@ -6,8 +6,6 @@ pkg/printers/internalversion/printers.go, for certificate signing requests. The 
 kinds were not compared with a real server.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

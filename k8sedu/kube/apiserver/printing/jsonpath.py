@@ -7,8 +7,6 @@ Source: kubernetes, staging/src/k8s.io/client-go/util/jsonpath (parser.go, jsonp
 Left out: comparisons of two paths, and the dump of the object after an error message.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping

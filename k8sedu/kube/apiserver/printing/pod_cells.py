@@ -7,8 +7,6 @@ containers, or that the Pod is being deleted. It shows the phase only if none of
 Source: kubernetes 1.35, pkg/printers/internalversion/printers.go (printPod).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/polymorphichelpers/updatepodspec.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -7,8 +7,6 @@ Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/apis/meta/v1/types.go (T
 pkg/printers/internalversion/printers.go.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from typing import Any

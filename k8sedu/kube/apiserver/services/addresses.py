@@ -9,8 +9,6 @@ initClusterIP, initNodePorts), storage.go (patchAllocatedValues); KEP-563.
 Left out: stored allocations; a server that starts reads them from the existing Services (`learn`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from random import Random

@@ -5,8 +5,6 @@ Source: kubernetes 1.35, staging/src/k8s.io/kube-aggregator/pkg/controllers/stat
 Left out: the connection itself. A ready endpoint counts as reachable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

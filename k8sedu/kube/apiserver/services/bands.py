@@ -13,8 +13,6 @@ Left out: allocations stored as objects (IPAddress, since 1.33) and their repair
 Services define what is allocated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from ipaddress import ip_address, ip_network
 from itertools import chain

@@ -25,8 +25,6 @@ pkg/kubelet/network/dns/dns.go.
 Left out: time to live, and pod names derived from IP addresses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ Source: kubernetes 1.35, pkg/kubelet/network/dns/dns.go (GetPodDNS).
 Left out: the limits on the number and length of search domains.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -11,8 +11,6 @@ resolv.conf(5); RFC 5737 (addresses for documentation).
 Left out: queries over TCP, which resolvers use only for long answers.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from ipaddress import ip_network

@@ -14,8 +14,6 @@ Source: kubernetes 1.35, pkg/controller/podautoscaler/horizontal.go (normalizeDe
 normalizeDesiredReplicasWithBehaviors); pkg/apis/autoscaling/v2/defaults.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from math import ceil
 from typing import NamedTuple

@@ -8,8 +8,6 @@ until the next measurement, the next sync, and the start of the new Pods.
 Source: kubernetes 1.35, pkg/controller/podautoscaler/horizontal.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import Any, NamedTuple

@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/controller/podautoscaler/horizontal.go (reconcileAu
 Left out: scaling to zero, which needs a feature gate.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Literal, NamedTuple
 

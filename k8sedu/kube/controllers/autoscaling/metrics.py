@@ -8,8 +8,6 @@ Source: kubernetes 1.35, pkg/controller/podautoscaler/horizontal.go (computeRepl
 what it calls).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 

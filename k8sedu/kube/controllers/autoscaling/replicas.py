@@ -9,8 +9,6 @@ and as fully busy when scaling down. If that reverses the direction, the count d
 Source: kubernetes 1.35, pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from math import ceil, inf
 from typing import NamedTuple, Protocol

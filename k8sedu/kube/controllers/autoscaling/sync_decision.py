@@ -9,8 +9,6 @@
 | `no_metrics`, `no_target`, `disabled` | cannot be calculated |
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.conditions import condition_of
 from k8sedu.kube.api.objects.autoscaling import HorizontalPodAutoscaler
 from k8sedu.kube.controllers.autoscaling.behavior import DOWN_WINDOW_S

@@ -8,12 +8,10 @@ change is such a request, too. Objects are dicts, as in a manifest.
 Source: controller-runtime, pkg/client (the client that reads from caches), and its FAQ.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from copy import copy
 from operator import attrgetter
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from k8sedu.kube.api.errors import BadRequestError
 from k8sedu.kube.api.go_form import as_written
@@ -23,7 +21,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.times import to_text
 from k8sedu.kube.apiserver.bodies import read
 
-Document: TypeAlias = dict[str, Any]
+type Document = dict[str, Any]
 
 
 class Server(Protocol):

@@ -13,8 +13,6 @@ The same controller runs in the simulated cluster (`kube.simulate`), in the sear
 break it (`kube.find_violation`), and against a real API server (`k8sedu kube run`).
 """
 
-from __future__ import annotations
-
 import inspect
 import sys
 from collections.abc import Callable, Sequence

@@ -16,19 +16,17 @@ Left out: variables that keep their value between two calls, objects with the sa
 namespaces, and names that the API server chooses.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import redirect_stdout
-from typing import Any, NamedTuple, NoReturn, TypeAlias
+from typing import Any, NamedTuple, NoReturn
 
 from k8sedu.kube.api.errors import AlreadyExistsError, ApiError, ConflictError, NotFoundError
 from k8sedu.kube.controllers.custom.fresh_function import copy_with_variables
 
-Document: TypeAlias = dict[str, Any]
-Ask: TypeAlias = list[Any]
+type Document = dict[str, Any]
+type Ask = list[Any]
 """What the function does: a read, a request, or the end of the call."""
 ERRORS: dict[str, tuple[type[ApiError], ...]] = {
     "read": (NotFoundError, ApiError),

@@ -8,8 +8,6 @@ these variables. Imported modules are not copied.
 Left out: variables of classes, and functions inside a list or a mapping.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable, Iterator
 from contextlib import suppress

@@ -8,8 +8,6 @@ Left out: answers that are not in the table, which are possible if two changes h
 call. In this case the call ends, and the next one starts a second later.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

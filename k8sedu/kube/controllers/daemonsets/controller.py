@@ -13,11 +13,8 @@ Until they are met, its cache is out of date, so it changes no Pods.
 Source: kubernetes 1.35, pkg/controller/daemon/daemon_controller.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
 from functools import partial
-from typing import TypeVar
 
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.errors import ApiError, ConflictError
@@ -66,7 +63,6 @@ from k8sedu.kube.controllers.runtime.pod_control import PodControl
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 from k8sedu.trace import Frozen
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 MAX_DAEMONS_PER_SYNC = 250
 """Maximum number of Pods created or deleted in one sync."""
 FIRST_MS = 1_000
@@ -256,7 +252,7 @@ class DaemonSetController:
             self._fits[daemon_set.key] = daemon_set.spec.template, fits
         return fits
 
-    def _claim_objects(
+    def _claim_objects[ObjectT: ApiObject](
         self, daemon_set: DaemonSet, informer: Informer[ObjectT], orphan_key: str
     ) -> Generator[str, None, tuple[ObjectT, ...]]:
         """Adopt and release objects, and return those that the DaemonSet now manages."""

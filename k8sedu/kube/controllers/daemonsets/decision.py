@@ -10,8 +10,6 @@
 | `satisfied` | has nothing to do |
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.controllers.daemonsets.plan import NOWHERE, Placement, Plan, bounds_for
 from k8sedu.kube.controllers.daemonsets.pods import node_of
 from k8sedu.kube.controllers.runtime.decisions import Stance, SyncDecision

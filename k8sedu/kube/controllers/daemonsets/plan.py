@@ -14,8 +14,6 @@ Source: kubernetes 1.35, pkg/controller/daemon/daemon_controller.go (podsShouldB
 updateDaemonSetStatus), update.go (rollingUpdate).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 

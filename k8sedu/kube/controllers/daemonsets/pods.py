@@ -12,8 +12,6 @@ Source: kubernetes 1.35, pkg/controller/daemon/util/daemonset_util.go, daemon_co
 (NodeShouldRunDaemonPod).
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from k8sedu.kube.api.matching.node_affinity import matches_node, required_terms

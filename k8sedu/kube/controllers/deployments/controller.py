@@ -10,8 +10,6 @@ sync.go, rolling.go, recreate.go.
 Left out: the rollback field of `extensions/v1beta1`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import NamedTuple

@@ -13,8 +13,6 @@
 | `history_limit`, `complete` | deletes old ReplicaSets, or has nothing to do |
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.kube.api.objects.workloads import Deployment, ReplicaSet, RollingUpdateDeployment

@@ -15,8 +15,6 @@ Source: kubernetes 1.35, pkg/controller/controller_utils.go (ActivePodsWithRanks
 logarithmicRankDiff).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import cmp_to_key

@@ -12,8 +12,6 @@ Source: kubernetes 1.35, pkg/controller/deployment/progress.go, sync.go (calcula
 checkPausedConditions), util/deployment_util.go.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from k8sedu.kube.api.objects.meta import Condition

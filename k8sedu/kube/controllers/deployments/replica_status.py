@@ -8,8 +8,6 @@ Source: kubernetes 1.35, pkg/controller/replicaset/replica_set_utils.go (calcula
 pkg/api/v1/pod/util.go (IsPodAvailable).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 from typing import Literal, NamedTuple

@@ -11,11 +11,9 @@ handles both kinds.
 Source: kubernetes 1.35, pkg/controller/replicaset/replica_set.go (syncReplicaSet, manageReplicas).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.errors import ApiError, ConflictError
@@ -51,7 +49,7 @@ from k8sedu.kube.controllers.runtime.ownership import FINISHED, orphan_index, ow
 from k8sedu.kube.controllers.runtime.pod_control import PodControl
 from k8sedu.trace import Frozen
 
-Replicated: TypeAlias = ReplicaSet | ReplicationController
+type Replicated = ReplicaSet | ReplicationController
 MAX_PODS_PER_SYNC = 500
 """Maximum number of Pods created or deleted in one sync."""
 

@@ -11,8 +11,6 @@ SetNewReplicaSetAnnotations), staging/src/k8s.io/kubectl/pkg/polymorphichelpers/
 history.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 

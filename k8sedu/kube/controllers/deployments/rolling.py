@@ -13,8 +13,6 @@ Source: kubernetes 1.35, pkg/controller/deployment/rolling.go, sync.go (scale),
 util/deployment_util.go (GetReplicaSetProportion).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

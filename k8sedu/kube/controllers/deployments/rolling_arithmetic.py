@@ -11,8 +11,6 @@ Source: kubernetes, pkg/controller/deployment/rolling.go, util/deployment_util.g
 Left out: old pods that are not ready, which are deleted first, and scaling during an update.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.api.objects.meta import IntOrString

@@ -8,16 +8,13 @@ Source: kubernetes 1.35, pkg/controller/job/indexed_job_utils.go (orderedInterva
 firstPendingIndexes).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
-from typing import TypeAlias
 
 from k8sedu.kube.api.objects.pod import Pod
 
 INDEX = "batch.kubernetes.io/job-completion-index"
 """The annotation and label of a Pod that hold its completion index."""
-IndexRanges: TypeAlias = tuple[range, ...]
+type IndexRanges = tuple[range, ...]
 """Sorted ranges that neither overlap nor touch. Each is a *run* of consecutive indexes."""
 
 

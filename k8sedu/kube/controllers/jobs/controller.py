@@ -21,11 +21,9 @@ Left out: Jobs that another controller manages (`managedBy`), and everything tha
 leaves out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator, Sequence
 from functools import partial
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.errors import ApiError, NotFoundError
@@ -71,7 +69,6 @@ from k8sedu.kube.controllers.runtime.ownership import manager_key
 from k8sedu.kube.controllers.runtime.pod_control import PodControl
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 
-ResultT = TypeVar("ResultT")
 BATCH_MS = 1_000
 MANAGER = "kubernetes.io/job-controller"
 POD = "pod "
@@ -457,7 +454,7 @@ def _unchanged_outcome(count: Count) -> SyncOutcome:
     return SyncOutcome([], len(count.active), sum(map(is_ready, count.active)), count.terminating)
 
 
-def _collect_until_error(work: Iterator[ResultT]) -> tuple[list[ResultT], ApiError | None]:
+def _collect_until_error[ResultT](work: Iterator[ResultT]) -> tuple[list[ResultT], ApiError | None]:
     """Return the results of a series of requests, and the error that interrupted them."""
     results: list[ResultT] = []
     try:

@@ -10,8 +10,6 @@ all once `startingDeadlineSeconds` have passed. If the previous Job is still run
 Source: kubernetes 1.35, pkg/controller/cronjob/cronjob_controllerv2.go, utils.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Generator, Iterator, Sequence
 from typing import Any, NamedTuple
 

@@ -9,8 +9,6 @@
 | `satisfied` | has all the Pods that may run now |
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.workloads import Job
 from k8sedu.kube.controllers.runtime.decisions import SyncDecision
 from k8sedu.trace import Frozen

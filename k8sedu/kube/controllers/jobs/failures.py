@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/controller/job/backoff_utils.go, pod_failure_policy
 `pastBackoffLimitOnFailure` in job_controller.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 

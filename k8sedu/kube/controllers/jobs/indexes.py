@@ -13,8 +13,6 @@ Source: kubernetes 1.35, pkg/controller/job/indexed_job_utils.go, success_policy
 KEP-3998.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from k8sedu.kube.api.objects.job_policies import SuccessPolicyRule

@@ -8,8 +8,6 @@ Source: kubernetes 1.35, pkg/controller/job/job_controller.go (syncJob, manageJo
 activePodsForRemoval), indexed_job_utils.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import islice
 from typing import NamedTuple

@@ -5,8 +5,6 @@ Source: kubernetes 1.35, pkg/controller/job/indexed_job_utils.go (addCompletionI
 podGenerateNameWithIndex).
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.objects.pod import Pod

@@ -16,8 +16,6 @@ Source: kubernetes 1.35, pkg/controller/job/job_controller.go (trackJobStatusAnd
 enactJobFinished); KEP-2307.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Literal, NamedTuple
 

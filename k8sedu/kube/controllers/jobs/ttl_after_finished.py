@@ -7,8 +7,6 @@ deleted after its Pods.
 Source: kubernetes 1.35, pkg/controller/ttlafterfinished/ttlafterfinished_controller.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.api.objects.workloads import Job

@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/controller/nodelifecycle/node_lifecycle_controller.
 (tryUpdateNodeHealth).
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.api.conditions import condition_of

@@ -17,8 +17,6 @@ nodes are lost together, either may be tainted first. Here they are checked by n
 `order` that you pass.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from operator import attrgetter
 from typing import Any, Literal, NamedTuple

@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/controller/nodelifecycle/node_lifecycle_controller.
 (AddOrUpdateTaintOnNode, RemoveTaintOffNode).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.kube.api.matching.taints import NOT_READY, UNREACHABLE

@@ -12,8 +12,6 @@ scheduled, its time does not change. If all taints are removed, the evictions ar
 Source: kubernetes 1.35, pkg/controller/tainteviction/taint_eviction.go, timed_workers.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from k8sedu.kube.api.conditions import mark_disrupted

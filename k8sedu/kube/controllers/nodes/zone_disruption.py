@@ -16,12 +16,10 @@ Source: kubernetes 1.35, pkg/controller/nodelifecycle (ComputeZoneState, handleD
 scheduler/rate_limited_queue.go).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
-ZoneState: TypeAlias = Literal["Initial", "Normal", "PartialDisruption", "FullDisruption"]
+type ZoneState = Literal["Initial", "Normal", "PartialDisruption", "FullDisruption"]
 MAX_IGNORED_LOST_NODES = 2
 """Up to this number of lost nodes in a zone never count as a disruption, even if they are most of
 the zone's nodes.

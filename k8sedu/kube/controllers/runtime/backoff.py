@@ -8,8 +8,6 @@ its exit code is.
 Source: kubernetes, staging/src/k8s.io/client-go/util/flowcontrol/backoff.go.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 FIRST_MS = 10_000

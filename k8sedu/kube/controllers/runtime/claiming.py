@@ -11,20 +11,16 @@ deleted adopts nothing.
 Source: kubernetes, pkg/controller/controller_ref_manager.go (ClaimObject).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from k8sedu.kube.api.errors import NotFoundError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.selectors import Selector
 from k8sedu.kube.apiserver.server import ApiServer
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 
-
-class Claims(NamedTuple, Generic[ObjectT]):
+class Claims[ObjectT: ApiObject](NamedTuple):
     """The objects that an owner keeps, adopts and releases."""
 
     kept: tuple[ObjectT, ...]
@@ -33,7 +29,7 @@ class Claims(NamedTuple, Generic[ObjectT]):
     released: tuple[ObjectT, ...] = ()
 
 
-def compute_claims(
+def compute_claims[ObjectT: ApiObject](
     owner: ApiObject, selector: Selector, candidates: Iterable[ObjectT]
 ) -> Claims[ObjectT]:
     """Sort objects into those that an owner keeps, adopts and releases.
@@ -81,7 +77,9 @@ def controller_reference(owner: ApiObject) -> dict[str, object]:
     }
 
 
-def write_claims(server: ApiServer, owner: ApiObject, claims: Claims[ObjectT]) -> Iterator[str]:
+def write_claims[ObjectT: ApiObject](
+    server: ApiServer, owner: ApiObject, claims: Claims[ObjectT]
+) -> Iterator[str]:
     """Write the owner references of adopted and released objects, and yield each action."""
     uid = owner.metadata.uid
     for api_object in claims.released:

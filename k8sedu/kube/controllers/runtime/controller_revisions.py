@@ -11,11 +11,9 @@ Source: kubernetes 1.35, pkg/controller/history/controller_history.go (HashContr
 pkg/controller/daemon/update.go (snapshot).
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterable, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.api.errors import AlreadyExistsError
 from k8sedu.kube.api.fields import plain
@@ -35,7 +33,7 @@ LABELS = {StatefulSet: HASH, DaemonSet: POD_REVISION}
 """Kind of owner → the label that holds the hash on its revisions."""
 ESCAPED = {ord(letter): f"\\u{ord(letter):04x}" for letter in "<>&\u2028\u2029"}
 """Characters that Go escapes in JSON, because they have a meaning in HTML."""
-Owner: TypeAlias = StatefulSet | DaemonSet
+type Owner = StatefulSet | DaemonSet
 
 
 def snapshot(template: PodTemplateSpec) -> dict[str, Any]:

@@ -5,13 +5,11 @@ A real controller only logs a part of this. Here, pictures and explanations read
 they need no arithmetic of their own. Each controller lists its reasons and facts beside its plan.
 """
 
-from __future__ import annotations
-
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.trace import Frozen
 
-Stance: TypeAlias = Literal["acts", "waits", "rests"]
+type Stance = Literal["acts", "waits", "rests"]
 """A controller that rests has reached the desired state. One that waits has not."""
 
 

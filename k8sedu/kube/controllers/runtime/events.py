@@ -13,9 +13,7 @@ Source: kubernetes, staging/src/k8s.io/client-go/tools/record (event.go, events_
 Left out: the deletion of events after an hour.
 """
 
-from __future__ import annotations
-
-from typing import Any, Literal, NamedTuple, TypeVar
+from typing import Any, Literal, NamedTuple
 from zlib import crc32
 
 from k8sedu.kube.api.errors import ApiError, NotFoundError
@@ -34,8 +32,6 @@ real recorder remembers 4,096.
 """
 COMBINED = "(combined from similar events): "
 
-KeyT = TypeVar("KeyT")
-ValueT = TypeVar("ValueT")
 
 Similar = tuple[str, str, str]
 """Object, type and reason. Events with the same three values differ only in their message."""
@@ -211,7 +207,7 @@ class EventRecorder:
         return event
 
 
-def _put_in_cache(cache: dict[KeyT, ValueT], key: KeyT, value: ValueT) -> None:
+def _put_in_cache[KeyT, ValueT](cache: dict[KeyT, ValueT], key: KeyT, value: ValueT) -> None:
     """Set a value in a cache of limited size. If the cache is full, drop the least recently used
     key.
     """

@@ -9,8 +9,6 @@ Source: kubernetes, pkg/controller/controller_utils.go (ControllerExpectations,
 UIDTrackingControllerExpectations).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -15,25 +15,22 @@ Left out: threads. `step` does one piece of work and returns its name; the calle
 clock.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
-from typing import Any, Generic, Literal, NamedTuple, TypeVar, cast
+from typing import Any, Literal, NamedTuple, cast
 
 from k8sedu.kube.api.kinds import resource
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.apiserver.watching import Watch, WatchEvent
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 IndexFunction = Callable[[Any], Iterable[str]]
 SortFunction = Callable[[Any], Hashable]
 """Returns the category in which an object is counted."""
 PAGE = 500
 
 
-class Change(NamedTuple, Generic[ObjectT]):
+class Change[ObjectT: ApiObject](NamedTuple):
     """A change to an object, as a handler receives it."""
 
     type: Literal["added", "updated", "deleted", "synced"]
@@ -53,10 +50,10 @@ class Change(NamedTuple, Generic[ObjectT]):
         return item
 
 
-Handler = Callable[[Change[ObjectT]], None]
+type Handler[ObjectT: ApiObject] = Callable[[Change[ObjectT]], None]
 
 
-class Cache(Generic[ObjectT]):
+class Cache[ObjectT: ApiObject]:
     """Objects by `namespace/name`, and by any number of indexes.
 
     >>> from k8sedu.kube.api.objects import Pod
@@ -162,7 +159,7 @@ def _remove_from_index(
             table.pop(value, None)
 
 
-class Informer(Generic[ObjectT]):
+class Informer[ObjectT: ApiObject]:
     """A cache that keeps itself up to date and calls its handlers.
 
     >>> from random import Random

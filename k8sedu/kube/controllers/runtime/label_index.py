@@ -6,8 +6,6 @@ these candidates, and only they are compared with the whole selector.
 Source: none; the controllers of Kubernetes search the whole namespace.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.meta import LabelSelector
 from k8sedu.kube.api.objects.pod import Pod
 

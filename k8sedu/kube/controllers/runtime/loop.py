@@ -10,8 +10,6 @@ controller in pkg/controller.
 Left out: multiple workers. Keys are processed one at a time, so a run is repeatable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

@@ -8,8 +8,6 @@ CPU, or a quarter of a request.
 Source: kubernetes, pkg/controller/podautoscaler/metrics/interfaces.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple, Protocol
 

@@ -10,10 +10,8 @@ Source: kubernetes, pkg/controller/controller_ref_manager.go, pkg/controller/con
 Left out: adoption of objects without a controller.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import ApiObject, LabelSelector, ObjectMeta, OwnerReference
@@ -21,7 +19,6 @@ from k8sedu.kube.api.objects.pod import Pod, PodTemplateSpec
 from k8sedu.kube.api.objects.workloads import Deployment, ReplicaSet, ReplicaSetSpec
 from k8sedu.kube.validation.defaults import with_defaults
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 Key = tuple[str, str, str]
 """The kind, namespace and name of an object."""
 HASH_LABEL = "pod-template-hash"
@@ -65,7 +62,7 @@ class Dependents:
         if key is not None:
             self._pods_of_missing_sets.setdefault(key, {}).setdefault(owner.name, []).append(pod)
 
-    def of(self, owner: ApiObject, kind: type[ObjectT]) -> tuple[ObjectT, ...]:
+    def of[ObjectT: ApiObject](self, owner: ApiObject, kind: type[ObjectT]) -> tuple[ObjectT, ...]:
         """Return the objects of a kind that an owner manages. An owner with the same name and a
         different UID manages none of them.
         """

@@ -8,8 +8,6 @@ replicaset/replica_set.go (slowStartBatch).
 Left out: concurrency; the pods of one batch are created one after the other.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Literal
 

@@ -14,8 +14,6 @@ apimachinery/pkg/util/rand (SafeEncodeString), pkg/controller/deployment/util/de
 (EqualIgnoreHash).
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.names import LETTERS
 from k8sedu.kube.api.objects.pod import PodTemplateSpec

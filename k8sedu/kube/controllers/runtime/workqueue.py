@@ -17,14 +17,10 @@ default_rate_limiters.go).
 Left out: threads and shutdown. The caller passes `now_ms`, and no call blocks.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections import deque
 from collections.abc import Callable, Hashable
-from typing import Generic, NamedTuple, TypeVar
-
-Item = TypeVar("Item", bound=Hashable)
+from typing import NamedTuple
 
 BASE_MS = 5
 LONGEST_MS = 1_000_000
@@ -87,7 +83,7 @@ class TokenBucket:
         return max(0, -(self._tokens_milli // self.per_s))
 
 
-class Waiting(NamedTuple, Generic[Item]):
+class Waiting[Item: Hashable](NamedTuple):
     """A snapshot of a queue, for pictures and frames."""
 
     ready: tuple[Item, ...]
@@ -96,7 +92,7 @@ class Waiting(NamedTuple, Generic[Item]):
     """The due time and the name of each delayed item."""
 
 
-class WorkQueue(Generic[Item]):
+class WorkQueue[Item: Hashable]:
     """A queue of items to process, usually the names of objects.
 
     >>> queue = WorkQueue()

@@ -6,8 +6,6 @@ with the clock, which gives the delay between a Pod becoming ready and the last 
 Source: kubernetes, staging/src/k8s.io/endpointslice/trigger_time_tracker.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 

@@ -12,8 +12,6 @@ Left out: the order of subsets, which Kubernetes derives from a hash and this mo
 first address; Endpoints whose Service was deleted while the controller was down.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from ipaddress import ip_address
 from math import ceil

@@ -11,8 +11,6 @@ Left out: keeping hints between syncs. Here they are recomputed each time, while
 them as long as they are good enough.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import islice
 from typing import Any, NamedTuple

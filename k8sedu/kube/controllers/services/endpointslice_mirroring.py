@@ -11,8 +11,6 @@ Source: kubernetes 1.30, pkg/controller/endpointslicemirroring
 Left out: events about skipped addresses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -10,8 +10,6 @@ pkg/controller/util/endpoint/controller_utils.go (ShouldPodBeInEndpoints, Should
 pkg/api/v1/pod/util.go (FindPort).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -8,8 +8,6 @@ Source: kubernetes, pkg/controller/util/endpoint/controller_utils.go (GetPodServ
 GetServicesToUpdateOnPodChange).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from k8sedu.kube.api import selectors

@@ -11,8 +11,6 @@ Source: kubernetes, staging/src/k8s.io/endpointslice/reconciler.go (reconcileByP
 finalize), utils.go (getSliceToFill); KEP-752.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import NamedTuple
 

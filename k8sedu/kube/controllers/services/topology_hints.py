@@ -10,8 +10,6 @@ Left out: keeping the hints of unchanged slices. And a zone borrows endpoints on
 minimum, whereas Kubernetes continues toward the zone's proportional share.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from math import ceil
 from typing import NamedTuple

@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/controller/statefulset/stateful_set_utils.go (isCla
 updateClaimOwnerRefForSetAndPod); KEP-1847.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.fields import plain

@@ -11,8 +11,6 @@ Source: kubernetes 1.35, pkg/controller/statefulset (stateful_set.go, stateful_s
 stateful_pod_control.go).
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator, Sequence
 from functools import partial
 

@@ -8,8 +8,6 @@
 | `satisfied` | has nothing to do |
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.kube.api.objects.pod import Pod

@@ -16,8 +16,6 @@ Source: kubernetes 1.35, pkg/controller/statefulset/stateful_set_control.go (upd
 processReplica, processCondemned).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 

@@ -9,8 +9,6 @@ claim. No object stores these names; all of them are derived from the ordinal.
 Source: kubernetes 1.35, pkg/controller/statefulset/stateful_set_utils.go.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -17,8 +17,6 @@ Left out: `volumesAttached` in the status of nodes, which only old kubelets need
 migrated from in-tree plugins.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Literal

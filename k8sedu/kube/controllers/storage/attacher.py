@@ -9,8 +9,6 @@ Source: kubernetes-csi/external-attacher, pkg/controller.
 Left out: errors from the cloud.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.api.objects.storage import VolumeAttachment

@@ -15,14 +15,13 @@ syncVolume, reclaimVolume).
 Left out: the policy `Recycle`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 
 from k8sedu.kube.api.errors import NotFoundError
 from k8sedu.kube.api.matching.volume_claims import bound_to, copy_capacity, is_bound
 from k8sedu.kube.api.objects.cluster import Node
+from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.storage import (
     CSINode,
@@ -33,7 +32,6 @@ from k8sedu.kube.api.objects.storage import (
 )
 from k8sedu.kube.apiserver.lookup import Objects
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.apiserver.storage import ObjectT
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
@@ -187,7 +185,9 @@ class PersistentVolumeController:
         elif volume is not None and phase == "Pending" and _is_reserved(volume, claim):
             self.server.update_status(copy_capacity(bound_to(claim, name), volume))
 
-    def _fetch_object(self, cls: type[ObjectT], name: str, namespace: str) -> ObjectT | None:
+    def _fetch_object[ObjectT: ApiObject](
+        self, cls: type[ObjectT], name: str, namespace: str
+    ) -> ObjectT | None:
         """Ask the API server for an object that the cache lacks, because the cache may be old."""
         try:
             return self.server.get(cls, name, namespace=namespace)

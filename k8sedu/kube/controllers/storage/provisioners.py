@@ -13,8 +13,6 @@ Source: kubernetes-csi/external-provisioner, pkg/controller/topology.go (the zon
 volume); the provisioners' own manifests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 

@@ -9,8 +9,6 @@ deletes the claim.
 Source: kubernetes 1.35, pkg/controller/volume/pvcprotection, pvprotection.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.api.errors import NotFoundError

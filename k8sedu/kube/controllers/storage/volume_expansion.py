@@ -14,8 +14,6 @@ pkg/volume/util/resize_util.go.
 Left out: the time that an expansion takes, and drivers that can only expand unused volumes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.api.matching.volume_claims import is_bound, size_of

@@ -11,10 +11,8 @@ Left out: what happens to a volume after it is bound; see `persistent_volumes` a
 `volume_expansion`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Literal, NamedTuple, TypeVar
+from typing import Literal, NamedTuple
 
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.matching.volume_claims import (
@@ -39,7 +37,6 @@ from k8sedu.kube.apiserver.admission_plugins.storage import set_default_storage_
 from k8sedu.kube.apiserver.lookup import Lookup, Objects
 from k8sedu.kube.controllers.storage.provisioners import REACH, provision_volume, reach_of
 
-ObjectT = TypeVar("ObjectT", bound=ApiObject)
 Kind = type[ApiObject]
 PORTWORX = "kubernetes.io/portworx-volume"
 EXTERNAL = (
@@ -185,7 +182,7 @@ def _bind_claim(claim: PersistentVolumeClaim, volume: PersistentVolume) -> Synce
     return Synced(bound_claim, reserved.evolve(status=reserved.status.evolve(phase="Bound")))
 
 
-def _mark_bound_by_controller(api_object: ObjectT) -> ObjectT:
+def _mark_bound_by_controller[ObjectT: ApiObject](api_object: ObjectT) -> ObjectT:
     """Return the object with the annotation which says that the controller, not a user, bound
     it.
     """

@@ -1,7 +1,5 @@
 """The captions of reports. An animation shows only those in which losses begin or end."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Final
 

@@ -1,7 +1,5 @@
 """How a lost customer's outcome and cause are put into words, for captions and explanations."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

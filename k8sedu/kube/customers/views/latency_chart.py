@@ -3,8 +3,6 @@
 The strip is part of the same Axes, so the chart fits wherever another one does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import Any, NamedTuple

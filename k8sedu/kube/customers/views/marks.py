@@ -1,7 +1,5 @@
 """What a chart of customers marks: the lines of the script, and the containers that stop."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.customers.line import CUSTOMERS

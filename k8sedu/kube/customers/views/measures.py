@@ -1,7 +1,5 @@
 """The percentiles of the latency, for a whole period and for each of its intervals."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import count, pairwise
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The Services of a run that have customers, and their names."""
 
-from __future__ import annotations
-
 from k8sedu.kube.customers.records import Report, list_reports
 from k8sedu.trace import Trace
 from k8sedu.trace.verbs import VerbError

@@ -1,7 +1,5 @@
 """The customers and the queues of a run as tidy tables."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import numpy as np

@@ -1,7 +1,5 @@
 """The customers of one Service as columns, from which tables, charts and explanations count."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import chain
 from operator import itemgetter

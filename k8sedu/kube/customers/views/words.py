@@ -1,7 +1,5 @@
 """The numbers about customers that charts, captions and explanations all state."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.language import Words, inflect, join_with_and, say

@@ -4,8 +4,6 @@
 container by its command.
 """
 
-from __future__ import annotations
-
 from k8sedu.loading.lazy import attach
 
 attach(__name__)

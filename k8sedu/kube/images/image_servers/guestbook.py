@@ -8,8 +8,6 @@ Left out: replication. The replicas have no copy of the data, and request each v
 primary.
 """
 
-from __future__ import annotations
-
 import json
 from urllib.parse import urlencode
 

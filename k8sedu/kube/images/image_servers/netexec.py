@@ -7,8 +7,6 @@ Source: kubernetes, test/images/agnhost/README.md.
 Left out: SCTP.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 

@@ -5,13 +5,11 @@
 Source: the documentation of each image.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Mapping
 from itertools import pairwise, takewhile
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.api.objects.pod import Container
 from k8sedu.kube.images.image_servers import guestbook, netexec
@@ -31,10 +29,10 @@ from k8sedu.kube.images.shell.agnhost import PORTS
 from k8sedu.kube.images.shell.builtin_commands import SHELLS
 from k8sedu.kube.kubelet.registry import is_rebuilt, software
 
-Words: TypeAlias = tuple[str, ...]
-Ports: TypeAlias = Callable[[Inside, Words], tuple[int, ...]]
+type Words = tuple[str, ...]
+type Ports = Callable[[Inside, Words], tuple[int, ...]]
 """Returns a server's ports, given its container and its command line."""
-Respond: TypeAlias = Callable[[Inside, Words, HttpRequest, int], HttpResponse]
+type Respond = Callable[[Inside, Words, HttpRequest, int], HttpResponse]
 """Returns a server's response, given its container, its command line, a request and its port."""
 
 

@@ -4,8 +4,6 @@ Read in this order: `tags`, which decides whether an image exists, then `systems
 `entrypoints`, `first_lines`, `failed_starts` and `http`.
 """
 
-from __future__ import annotations
-
 from k8sedu.loading.lazy import attach
 
 attach(__name__)

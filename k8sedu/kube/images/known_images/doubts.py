@@ -5,8 +5,6 @@ is a sentence whose subject, the simulation, the caller adds.
 `failed_starts` has the mistakes whose effect is known.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -3,8 +3,6 @@
 Source: the Dockerfiles of these images.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

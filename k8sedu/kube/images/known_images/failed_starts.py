@@ -10,8 +10,6 @@ Source: the entry points of the official images.
 Left out: a real database whose volume is already initialized needs no password.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from difflib import get_close_matches
 from typing import NamedTuple

@@ -8,8 +8,6 @@ Source: `docker run IMAGE cat …` for busybox 1.36, alpine 3, nginx 1.27 and ht
 Left out: all other files, and programs, which `images.installed` lists.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 

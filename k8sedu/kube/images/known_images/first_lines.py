@@ -7,8 +7,6 @@ redis and CoreDNS that users have published.
 Left out: the lines that depend on the version or the machine, such as warnings.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from k8sedu.kube.api.objects.pod import Container, Pod

@@ -4,8 +4,6 @@ Source: RFC 9110.
 Left out: everything about connections, such as keep-alive and compression.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 from urllib.parse import parse_qsl, unquote, urlsplit

@@ -3,8 +3,6 @@
 Source: sessions with a real kubelet, in tests/conformance/k8s/node.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Container, Probe
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import short_name

@@ -10,8 +10,6 @@ checked against them.
 Left out: variables that are only needed to build an image, such as download addresses.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

@@ -13,8 +13,6 @@ All other images exist, as if you had pushed them to your own registry: `web:1`,
 Source: the tags on Docker Hub in December 2025, with room for the releases of a few years.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

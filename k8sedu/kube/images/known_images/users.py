@@ -7,8 +7,6 @@ Source: Kubernetes documentation, "Configure a Security Context for a Pod or Con
 Left out: supplementary groups from the image's `/etc/group`.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.api.objects.pod import Container, Pod

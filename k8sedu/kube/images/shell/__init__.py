@@ -7,8 +7,6 @@ a command: `builtin_commands`, `tools` and `text_tools` have the usual ones, `ng
 those of two images, and `unknown_programs` handles all others.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

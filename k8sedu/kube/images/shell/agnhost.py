@@ -7,10 +7,7 @@ Source: kubernetes, test/images/agnhost/README.md.
 Left out: the programs that are not in `COMMANDS` or `SERVERS`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
-from typing import TypeAlias
 
 from k8sedu.kube.api.times import TimeError, duration_ms
 from k8sedu.kube.images.file_modes import mode_of, owner_of, text_of
@@ -18,7 +15,7 @@ from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.builtin_commands import Interpreter
 from k8sedu.kube.kubelet.volumes import ReadOnlyError, locate_container_path
 
-Options: TypeAlias = Mapping[str, str]
+type Options = Mapping[str, str]
 PORTS = {
     "guestbook": 80,
     "netexec": 8080,
@@ -168,7 +165,7 @@ def _generate_logs(script: Interpreter, _: Inside, words: list[str]) -> Output:
     try:
         lines = max(1, int(options.get("log-lines-total") or DEFAULT_LOG_LINES))
         seconds = duration_ms(options.get("run-duration") or f"{DEFAULT_LOG_DURATION_S}s") / 1000
-    except (TimeError, ValueError):
+    except TimeError, ValueError:
         return Output(error="Error: invalid argument for a flag\n", code=1)
     script.stack.insert(
         f"for line in $(seq 0 {lines - 1}); do agnhost log $line; sleep {seconds / lines:.3f}; done"

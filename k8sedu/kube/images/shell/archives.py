@@ -6,8 +6,6 @@ Source: tar(1); kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/cp/cp.go.
 Left out: compression, links, owners and times.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from io import BytesIO
 from tarfile import BLOCKSIZE, DIRTYPE, ReadError, TarError, TarFile, TarInfo
@@ -40,7 +38,7 @@ def tar(inside: Inside, words: list[str]) -> Output:
         return Output(error=f"tar: can't open '{archive}': No such file or directory\n", code=1)
     try:
         contents = list(_read_members(text.encode(errors="surrogateescape")))
-    except (TarError, ValueError):
+    except TarError, ValueError:
         return Output(error="tar: invalid tar magic\n", code=1)
     if "t" in letters:
         names = [f"{member.name}/" if member.isdir() else member.name for member, _ in contents]

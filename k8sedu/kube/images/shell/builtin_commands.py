@@ -10,12 +10,10 @@ Source: POSIX, "Shell Command Language", 2.14.
 Left out: `getopts`; `read` does not wait for a keyboard.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from itertools import zip_longest
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
 from k8sedu.kube.api.times import TimeError
 from k8sedu.kube.images.file_modes import RUN
@@ -66,7 +64,7 @@ class Interpreter(Protocol):
         ...
 
 
-Builtin: TypeAlias = Callable[[Interpreter, Inside, list[str]], Output]
+type Builtin = Callable[[Interpreter, Inside, list[str]], Output]
 SHELLS = ("sh", "bash", "ash", "dash", "zsh")
 TIMED_OUT = 143
 """The exit code of BusyBox's `timeout` if it had to stop the command: 128 + SIGTERM."""

@@ -1,7 +1,5 @@
 """The nested shells of a script, which `sh -c`, a function, a group or `eval` starts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 

@@ -9,8 +9,6 @@ Source: dig(1) of BIND 9.
 Left out: the authority section and the statistics of a response.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.nslookup import nameserver
 from k8sedu.kube.images.shell.text_filters import parse_valued_options

@@ -2,8 +2,6 @@
 well-known image, a tool, a network client, a script file, or an unknown program.
 """
 
-from __future__ import annotations
-
 import re
 from shlex import join
 from typing import Protocol

@@ -9,8 +9,6 @@ Source: kubernetes 1.35, pkg/volume/util/atomic_writer.go.
 Left out: a new name for that folder after an update.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 

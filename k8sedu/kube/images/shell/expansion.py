@@ -10,14 +10,12 @@ Source: POSIX, "Shell Command Language", 2.2 and 2.6; GNU Bash manual, "Brace Ex
 Left out: replacements (`${name/a/b}`), substrings (`${name:1:2}`), and `$'…'`.
 """
 
-from __future__ import annotations
-
 import ast
 import operator
 import re
 from collections.abc import Callable, Iterator, Mapping, MutableMapping
 from fnmatch import fnmatchcase
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.kube.images.shell.script_dialects import FailureError
 from k8sedu.kube.images.shell.script_tokens import SMALL_SHELLS, UnknownFormError, skip
@@ -47,7 +45,7 @@ SPECIAL = frozenset("$`'\"\\{*?[~")
 """A word without these characters does not change."""
 WILD = re.compile(r"[*?[]")
 """The characters that make a word a pattern for file names."""
-Piece: TypeAlias = tuple[str, bool, bool]
+type Piece = tuple[str, bool, bool]
 """A string, whether spaces in it split the word into several, and whether it was quoted."""
 
 
@@ -380,7 +378,7 @@ def calculate(text: str, scope: Scope) -> int:
         return (number + 2**63) % 2**64 - 2**63  # integers have 64 bits, as in a real shell
     except FailureError:  # a ValueError, too, which the next clause must not replace
         raise
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         raise UnknownFormError(f"(({text}))") from None
     except ZeroDivisionError:
         raise FailureError("zero", text) from None

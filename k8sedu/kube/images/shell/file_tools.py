@@ -12,8 +12,6 @@ Source: what BusyBox 1.37 and the GNU coreutils print.
 Left out: the umask, which is always 022.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from itertools import accumulate

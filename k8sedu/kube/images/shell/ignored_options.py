@@ -6,8 +6,6 @@ program cannot ignore one silently.
 Source: what BusyBox 1.36 and curl 8 accept.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

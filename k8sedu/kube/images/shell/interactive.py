@@ -1,7 +1,5 @@
 """Programs that show a prompt when they run in a terminal: shells, and the clients of databases."""
 
-from __future__ import annotations
-
 from k8sedu.kube.images.shell.builtin_commands import SHELLS
 
 CLIENTS = {"mysql": "mysql> ", "redis-cli": "{host}:{port}> "}

@@ -9,8 +9,6 @@ Source: what BusyBox 1.37 and the GNU coreutils print.
 Left out: inodes and link counts. `ls -l` always has the column widths of BusyBox.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from fnmatch import fnmatchcase

@@ -6,14 +6,12 @@ Left out: all other directives, TLS, variables, and locations with regular expre
 gets a notice if its site uses them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import lru_cache
 from posixpath import normpath
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.api.times import as_date_form
 from k8sedu.kube.images.file_modes import READ, is_known, mode_of, owner_of
@@ -42,7 +40,7 @@ from k8sedu.kube.images.shell.redirection import write
 from k8sedu.kube.kubelet.registry import is_rebuilt
 from k8sedu.kube.kubelet.volumes import ReadOnlyError
 
-Directive: TypeAlias = "tuple[tuple[str, ...], tuple[Directive, ...]]"
+type Directive = "tuple[tuple[str, ...], tuple[Directive, ...]]"
 """The words of a directive, and the directives in its block."""
 ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "'": "'", "\\": "\\"}
 UNDERSTOOD = re.compile(

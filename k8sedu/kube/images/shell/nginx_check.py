@@ -6,8 +6,6 @@ one of several hundred valid ones, so it is listed as unchecked.
 Source: nginx.org, "Alphabetical index of directives"; tests/conformance/k8s/node/network.txt.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase

@@ -7,8 +7,6 @@ Source: the Dockerfiles of the official images, for the programs that they lack;
 networking/nslookup.c (add_query_with_search).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import dropwhile, pairwise

@@ -6,8 +6,6 @@ Source: tests/conformance/k8s/node/network.txt.
 Left out: the way in which BusyBox applies search domains; `notices` reports where that matters.
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.kube.apiserver.services.pod_dns import CLUSTER_DNS

@@ -9,8 +9,6 @@ Source: POSIX, "Shell Command Language", 2.7.
 Left out: descriptors beyond 0, 1 and 2.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -9,15 +9,13 @@ Source: redis.io, "Commands" and "Redis serialization protocol specification"; r
 Left out: all other commands, transactions, passwords, replication, and saving to disk.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping
 from fnmatch import fnmatchcase
 from itertools import islice
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.images.inside import Inside, Output
@@ -47,8 +45,8 @@ IGNORED = {
 """Setting → what this simulation does instead."""
 UNKNOWN = "ERR unknown command"
 UNITS = {"kb": 1024, "mb": 1024**2, "gb": 1024**3, "k": 1000, "m": 1000**2, "g": 1000**3, "b": 1}
-Data: TypeAlias = dict[str, Any]
-Reply: TypeAlias = "str | int | list[str] | None"
+type Data = dict[str, Any]
+type Reply = "str | int | list[str] | None"
 
 
 class Simple(str):
@@ -233,7 +231,7 @@ def answer(inside: Inside, server: tuple[str, ...], words: list[str]) -> Reply:
         reply = run(data, arguments)
     except ValueError:
         return Problem("ERR value is not an integer or out of range")
-    except (AttributeError, TypeError):  # a list, where the command needs a string, or the reverse
+    except AttributeError, TypeError:  # a list, where the command needs a string, or the reverse
         return Problem("WRONGTYPE Operation against a key holding the wrong kind of value")
     inside.files.write(inside.site, MEMORY, json.dumps(data))
     return reply

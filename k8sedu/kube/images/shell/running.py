@@ -17,11 +17,9 @@ does not end by itself, and `follows` is the file of a running `tail -f`.
 Source: POSIX, "Shell Command Language"; what BusyBox's shell prints.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from shlex import join
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.builtin_commands import (
@@ -60,7 +58,7 @@ from k8sedu.kube.kubelet.volumes import ReadOnlyError
 
 AT_ONCE_MS = 60_000
 """The maximum simulated time of a command that has to finish at once."""
-Position: TypeAlias = Literal["alone", "early", "last", "behind"]
+type Position = Literal["alone", "early", "last", "behind"]
 """Where a command runs: "alone" without a pipe, "early" before a `|`, "last" at the end of a pipe,
 or "behind", which is alone in the background (`&`).
 """

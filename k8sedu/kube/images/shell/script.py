@@ -15,11 +15,9 @@ Source: POSIX, "Shell Command Language", 2.9 and 2.10.
 Left out: `select`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.kube.images.shell.script_tokens import (
     SIGN,
@@ -39,7 +37,7 @@ ENDS = {"", "do", "done", "then", "elif", "else", "fi", "}", ")", ";;", "esac"}
 """The tokens that end a block. The empty token is the end of the script."""
 _UNPATCHED = -1
 """The target of a forward jump until `patch_jumps` sets it."""
-When: TypeAlias = Literal["always", "success", "failure"]
+type When = Literal["always", "success", "failure"]
 
 
 class Command(NamedTuple):
@@ -115,7 +113,7 @@ class Fail(NamedTuple):
     message: str
 
 
-Instruction: TypeAlias = Do | Jump | Each | Take | Choose | Match | Define | EndLoop | Fail
+type Instruction = Do | Jump | Each | Take | Choose | Match | Define | EndLoop | Fail
 TRUE = Do((Command((":",)),))
 """Does nothing but set the exit code to 0, as after an `if` in which no branch has run."""
 

@@ -1,7 +1,5 @@
 """A script's clock, which adds up the durations of commands to compute when the script resumes."""
 
-from __future__ import annotations
-
 MAX_PAUSE_DOUBLINGS = 20
 BUSY_MS = 1_000
 """If a script runs too long without a pause, the simulation pauses it for a second. Each further

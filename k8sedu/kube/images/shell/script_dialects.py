@@ -7,8 +7,6 @@ Source: sessions with BusyBox 1.37 and with dash and bash of Debian 13.
 Left out: line numbers in the errors of scripts with several lines.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import NamedTuple

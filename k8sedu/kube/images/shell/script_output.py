@@ -1,7 +1,5 @@
 """The output of a script."""
 
-from __future__ import annotations
-
 from k8sedu.kube.images.inside import Inside, Output, Written
 from k8sedu.kube.images.shell.script_tokens import ScriptError
 

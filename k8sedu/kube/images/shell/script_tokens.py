@@ -3,8 +3,6 @@
 Source: POSIX, "Shell Command Language", 2.2 and 2.3.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

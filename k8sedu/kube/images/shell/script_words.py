@@ -3,8 +3,6 @@
 Source: POSIX, "Shell Command Language", 2.9.1 and 2.9.4.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from fnmatch import fnmatchcase

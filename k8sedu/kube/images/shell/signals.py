@@ -1,7 +1,5 @@
 """The signals that a script catches with `trap`."""
 
-from __future__ import annotations
-
 
 class Signals:
     """The traps of one script.

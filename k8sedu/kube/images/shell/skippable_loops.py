@@ -11,8 +11,6 @@ Left out: more complex loops of this kind. They are executed round by round, whi
 longer.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

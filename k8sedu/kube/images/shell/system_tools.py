@@ -6,8 +6,6 @@ Source: what BusyBox 1.36 prints.
 Left out: most options, which are ignored.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 

@@ -3,8 +3,6 @@
 Source: POSIX, "test" and "expr"; GNU Bash manual, "Conditional Constructs".
 """
 
-from __future__ import annotations
-
 import operator
 import re
 from collections.abc import Callable

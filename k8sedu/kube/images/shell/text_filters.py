@@ -8,8 +8,6 @@ Source: POSIX, "Utilities"; what BusyBox prints.
 Left out: most options, which are ignored.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Mapping

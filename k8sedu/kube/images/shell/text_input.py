@@ -4,8 +4,6 @@ expression that this simulation does not support.
 Source: what BusyBox 1.37 and the programs of Debian 13 print.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from k8sedu.kube.images.inside import Inside, Output

@@ -5,8 +5,6 @@
 Source: POSIX, "sed".
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

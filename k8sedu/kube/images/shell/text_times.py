@@ -3,8 +3,6 @@
 Source: what BusyBox 1.37 and GNU coreutils print.
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.kube.api.times import TimeError, as_date_form, as_date_prints, duration_ms

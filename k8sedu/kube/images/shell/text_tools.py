@@ -11,8 +11,6 @@ Source: what BusyBox prints; POSIX, "Utilities".
 Left out: most options, which are ignored.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress

@@ -10,11 +10,8 @@ Source: what BusyBox prints; POSIX, "Utilities".
 Left out: most options, which are ignored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
-from typing import TypeAlias
 
 from k8sedu.kube.images.file_modes import READ, RUN, WRITE, may_run
 from k8sedu.kube.images.inside import Inside, Output, Process
@@ -33,7 +30,7 @@ from k8sedu.kube.images.shell.text_tools import TEXT_TOOLS, options
 from k8sedu.kube.images.shell.user_tools import USERS, name_of, show_id, whoami
 from k8sedu.kube.kubelet.volumes import ReadOnlyError, check_mount
 
-Tool: TypeAlias = Callable[[Inside, list[str]], Output]
+type Tool = Callable[[Inside, list[str]], Output]
 RELOADED = {"httpd", "httpd-foreground", "nginx"}
 """Servers that read their configuration again after SIGHUP."""
 

@@ -7,8 +7,6 @@ so. A file that is missing from a ConfigMap, a Secret, a persistent volume or `/
 missing.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from k8sedu.kube.images.inside import Inside, Output

@@ -5,8 +5,6 @@ for the usual time of such a Pod's programs. `kubectl describe` shows a remark a
 unknown command fails as if the program did not exist.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.kube.api.objects.pod import Container

@@ -3,8 +3,6 @@
 Source: what BusyBox 1.37 and the GNU coreutils print.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.images.inside import Inside, Output

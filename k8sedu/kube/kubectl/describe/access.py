@@ -7,8 +7,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go (RoleDes
 pkg/util/rbac/rbac.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from itertools import product
 from typing import Any, NamedTuple

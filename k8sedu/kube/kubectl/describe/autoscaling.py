@@ -5,8 +5,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go
 (describeHorizontalPodAutoscalerV2).
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.autoscaling import HorizontalPodAutoscaler, Metric, ScalingRules
 from k8sedu.kube.apiserver.printing.cells import format_metric
 from k8sedu.kube.kubectl.describe.text import (

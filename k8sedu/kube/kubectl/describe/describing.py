@@ -4,8 +4,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/describe/describe.go,
 pkg/describe/describe.go (the describers).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any

@@ -5,8 +5,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go (describ
 describeNetworkPolicySpec, describeEndpoints).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

@@ -7,8 +7,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go (describ
 describeNodeResource).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from k8sedu.kube.api.objects.affinity import Taint

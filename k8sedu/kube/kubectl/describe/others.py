@@ -4,8 +4,6 @@ own description are shown field by field.
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Iterator, Sequence

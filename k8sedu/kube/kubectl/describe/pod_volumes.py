@@ -4,8 +4,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go (describ
 Left out: kinds that are not in the table; their fields are shown as they are.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

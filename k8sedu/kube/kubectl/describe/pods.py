@@ -3,8 +3,6 @@
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go (describePod).
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.apiserver.printing.cells import NONE, since

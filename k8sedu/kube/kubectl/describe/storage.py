@@ -5,8 +5,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go
 Left out: the sources of volumes other than CSI drivers, NFS, and folders and disks on a node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go (describ
 DescribePodTemplate).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ spaces, so that the values form a column.
 Source: text/tabwriter of Go; kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from k8sedu.kube.api.objects.cluster import Event

@@ -4,8 +4,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go (describ
 similar functions).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import Any

@@ -8,19 +8,17 @@ Source: text/template (exec.go) of Go; kubernetes,
 staging/src/k8s.io/cli-runtime/pkg/printers/template.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections import ChainMap
 from collections.abc import Iterable, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.errors import go_text
 from k8sedu.kube.kubectl.go_template.functions import FUNCTIONS, FunctionError
 from k8sedu.kube.kubectl.go_template.reading import Block, Operand, Pipeline, Reader, TemplateError
 
-Variables: TypeAlias = ChainMap[str, Any]
+type Variables = ChainMap[str, Any]
 """The variables of a block, followed by those of the enclosing blocks."""
 NOTHING = "<no value>"
 

@@ -5,8 +5,6 @@ staging/src/k8s.io/cli-runtime/pkg/printers/template.go.
 Left out: `call`, and the verbs of `printf` for pointers and types.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import html
@@ -179,7 +177,7 @@ def base64_decode(text: str) -> str:
     """
     try:
         return base64.b64decode(text or "", validate=True).decode(errors="replace")
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         raise FunctionError("error calling base64decode: base64 decode failed") from None
 
 

@@ -9,8 +9,6 @@ Source: text/template/parse (lex.go, parse.go) of Go.
 Left out: complex numbers.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

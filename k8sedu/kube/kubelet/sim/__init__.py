@@ -25,8 +25,6 @@ and what its `process` does. Pods and containers have the kubelet's `findings`
 (`kube.kubelet.findings`). `files` lists what containers have written to each volume's place.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from operator import attrgetter
 from pathlib import Path

@@ -2,8 +2,6 @@
 their statuses. This module also covers what both sides do while the network is down.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.conditions import mark_unready

@@ -13,8 +13,6 @@ Left out: the intervals between heartbeats and between checks, which add up to 1
 times, and the replacement Pods on other nodes.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
 from k8sedu.kube.controllers.nodes.node_lifecycle import DEFAULT_CONFIG, EVICTION_TAINTS
 from k8sedu.kube.controllers.nodes.taint_eviction import tolerated_time_ms

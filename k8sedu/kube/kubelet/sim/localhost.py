@@ -5,8 +5,6 @@
 Left out: names, Services, TLS and redirects, which `kube.simulate` has.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.images.inside import Output
 from k8sedu.kube.images.known_images.http import NO_REPLY, HttpResponse, is_loopback

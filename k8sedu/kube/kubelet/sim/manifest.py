@@ -2,8 +2,6 @@
 read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping
 from functools import lru_cache
 from random import Random

@@ -2,8 +2,6 @@
 one.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from shlex import split
 

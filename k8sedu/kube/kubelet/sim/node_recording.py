@@ -2,8 +2,6 @@
 that step.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.kubelet.sim.node_state import NodeState

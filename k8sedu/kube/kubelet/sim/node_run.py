@@ -2,8 +2,6 @@
 and applies the faults.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from k8sedu.corrections import Correction

@@ -2,8 +2,6 @@
 picture of each Pod. This module also finds Pods and containers by name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

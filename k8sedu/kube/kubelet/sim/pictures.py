@@ -5,8 +5,6 @@ starting a container. Each picture is computed from the previous one and one act
 see every action. Pictures share the parts that did not change.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

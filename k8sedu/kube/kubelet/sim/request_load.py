@@ -1,7 +1,5 @@
 """The requests to the Pods of a node."""
 
-from __future__ import annotations
-
 from k8sedu.kube.kubelet.sim.node_recording import NodeRecording
 from k8sedu.kube.kubelet.sim.node_state import NodeState
 from k8sedu.kube.kubelet.sim.requests import Requests

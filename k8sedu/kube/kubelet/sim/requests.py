@@ -8,8 +8,6 @@ just crashed are lost, too, because the Service has not noticed yet.
 Left out: other replicas of the Pod. `kube.simulate` has Services with many Pods.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.kubelet.load import Flow, flow, wait_ms

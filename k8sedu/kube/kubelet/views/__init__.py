@@ -7,8 +7,6 @@
 - `sentence`: a description of a step for people who are new to the kubelet
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -1,7 +1,5 @@
 """The data from which a beat's caption is written."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.kubelet.messages import errored_probe, unhealthy_probe

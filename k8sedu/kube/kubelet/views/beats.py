@@ -8,8 +8,6 @@ an empty string to hide the step. In a frame, a probe has its latest `answer`, h
 row it gave it, and the number of failures `needed` to take effect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 

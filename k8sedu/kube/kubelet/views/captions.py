@@ -4,10 +4,8 @@ A caption is a `Statement`: the picture's title, and the sentences that give the
 come from the kubelet's findings in the frame. `explain` uses the same captions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
-from typing import SupportsIndex, TypeAlias
+from typing import SupportsIndex
 
 from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.messages import failed_probe
@@ -56,7 +54,7 @@ _EVENT_LOOKBACK = 4
 """How many steps before a beat are searched for the event that explains it."""
 
 
-CaptionWriter: TypeAlias = Callable[[BeatContext], Statement]
+type CaptionWriter = Callable[[BeatContext], Statement]
 
 
 def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:

@@ -4,8 +4,6 @@ A *life* is one run of a container's process, from its start to its exit. `break
 until the end of a life.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -5,8 +5,6 @@ Surprisingly, the node is idle the whole time: although the CPU is free, the con
 it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 

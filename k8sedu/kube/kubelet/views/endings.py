@@ -5,8 +5,6 @@ Pod and the explanations of a node and of a cluster all use them. A run from bef
 some of the facts, and gets only the sentences about those.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from k8sedu.kube.kubelet.commands import ENDLESS_HOOK_MS

@@ -1,7 +1,5 @@
 """Answers `run.explain` for a node, its Pods and their containers; `causes` chooses the steps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from itertools import chain, zip_longest

@@ -3,8 +3,6 @@
 `picture` draws it.
 """
 
-from __future__ import annotations
-
 from typing import SupportsIndex
 
 from k8sedu.kube.kubelet.views.picture.filming import Artist, Filming, Window, cut_moments

@@ -1,7 +1,5 @@
 """The captions of a script's lines. A line's kind has the title, and the frame gives the rest."""
 
-from __future__ import annotations
-
 from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.views.beat_context import label_container
 from k8sedu.kube.kubelet.views.probe_causes import PROBE_NAMES

@@ -3,8 +3,6 @@
 Each function reads a finding on the topic `start`, `ready` or `end` (`kubelet.findings`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

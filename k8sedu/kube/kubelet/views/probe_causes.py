@@ -4,8 +4,6 @@ The sentences are in the past tense, because a restart quotes them when that pro
 from before 0.9.0 has no findings, and gets no sentence.
 """
 
-from __future__ import annotations
-
 from k8sedu.language import Words, duration, join_with_and, say, sentences
 from k8sedu.stage.layout.statements import NOTHING, Statement
 from k8sedu.trace import Frozen

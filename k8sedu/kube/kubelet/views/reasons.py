@@ -1,7 +1,5 @@
 """The state of a Pod and its containers in words. Each comes from a value in a run's frames."""
 
-from __future__ import annotations
-
 from k8sedu.kube.kubelet.views.beat_context import read_finding
 from k8sedu.kube.kubelet.views.obstacles import describe_gates, describe_pending_probe
 from k8sedu.kube.kubelet.views.probe_causes import ERRORS, PROBE_NAMES, list_probe_causes

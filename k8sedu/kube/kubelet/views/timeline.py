@@ -1,7 +1,5 @@
 """The lanes of the picture of a Pod as a chart in ordinary Axes."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from matplotlib.axes import Axes

@@ -2,8 +2,6 @@
 lost requests.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.kubelet.messages import (
     CONSUMER,

@@ -1,7 +1,5 @@
 """A CustomResourceDefinition from scratch, with a schema that rejects wrong objects."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """A node that is dedicated to one app."""
 
-from __future__ import annotations
-
 from functools import partial
 from random import Random
 

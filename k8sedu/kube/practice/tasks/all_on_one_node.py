@@ -1,7 +1,5 @@
 """Three replicas that share one node."""
 
-from __future__ import annotations
-
 from itertools import product
 from random import Random
 from typing import Any

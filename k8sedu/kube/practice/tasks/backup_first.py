@@ -1,7 +1,5 @@
 """Save a snapshot of etcd at the right moment of a maintenance."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

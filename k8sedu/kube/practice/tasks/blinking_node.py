@@ -1,7 +1,5 @@
 """A node that keeps disappearing, but is fine whenever you look."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

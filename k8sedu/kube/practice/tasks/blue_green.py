@@ -1,7 +1,5 @@
 """A switch from the old version to the new one, without downtime and with a way back."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

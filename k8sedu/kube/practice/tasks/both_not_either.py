@@ -1,7 +1,5 @@
 """An ingress NetworkPolicy from scratch, for a client in another namespace."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice import connections

@@ -1,7 +1,5 @@
 """A DaemonSet that is missing on a node with a taint."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Three reasons why a drain gets stuck, and a solution without an eviction."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import SECOND_US, Attempt

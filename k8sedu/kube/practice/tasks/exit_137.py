@@ -1,7 +1,5 @@
 """A new version that takes longer to start than its liveness probe allows."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

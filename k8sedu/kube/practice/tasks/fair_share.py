@@ -1,7 +1,5 @@
 """One team has taken the whole cluster."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.api.objects import Pod

@@ -1,7 +1,5 @@
 """Two cordoned nodes: one was forgotten, the other is broken."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

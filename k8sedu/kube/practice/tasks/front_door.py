@@ -1,7 +1,5 @@
 """An Ingress that the API server has accepted, although its backend is wrong."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from random import Random

@@ -1,7 +1,5 @@
 """A namespace that cannot be deleted completely, because of finalizers."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

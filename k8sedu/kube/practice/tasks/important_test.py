@@ -1,7 +1,5 @@
 """A load test with a high priority, which preempts the Pods that serve customers."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """A Job that fails after finishing its work, and then repeats the work."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt, State

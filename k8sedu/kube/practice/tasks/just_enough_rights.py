@@ -1,7 +1,5 @@
 """A missing permission, next to a Role that two accounts share."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """Containers that terminate before all nodes have stopped sending them requests."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

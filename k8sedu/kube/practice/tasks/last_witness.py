@@ -1,7 +1,5 @@
 """A value that was removed from its ConfigMap, and now exists only in a running container."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 

@@ -1,7 +1,5 @@
 """A database on a node that is gone for good."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """A replaced machine, whose node lacks the label that a database requires."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """A Helm upgrade that brought a bad version and dropped the release's values."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from random import Random
 

@@ -1,7 +1,5 @@
 """A migration from an Ingress to a Gateway and an HTTPRoute."""
 
-from __future__ import annotations
-
 from functools import partial
 from random import Random
 

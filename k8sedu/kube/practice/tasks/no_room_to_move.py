@@ -1,7 +1,5 @@
 """A rollout that needs one more Pod than the quota allows."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.conditions import is_unharmed, nothing_is_lost, runs_image

@@ -1,7 +1,5 @@
 """An egress NetworkPolicy from scratch, which must not block DNS."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice import connections, isolation

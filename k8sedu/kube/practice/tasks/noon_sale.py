@@ -1,7 +1,5 @@
 """An autoscaler that cannot compute utilization, because one container requests no CPU."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """A securityContext for a container that needs one writable directory."""
 
-from __future__ import annotations
-
 from functools import partial
 from random import Random
 from typing import Any

@@ -1,7 +1,5 @@
 """A Service whose EndpointSlice was written by hand."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import State

@@ -1,7 +1,5 @@
 """A node port for an application whose Service is already in use."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt, State

@@ -1,7 +1,5 @@
 """Write a Kustomize overlay for production, and leave the base alone."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from random import Random
 from typing import Any

@@ -1,7 +1,5 @@
 """A NetworkPolicy that blocks all clients, including the one that needs access."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """A CronJob whose runs now take longer than the interval between them."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt, State

@@ -1,7 +1,5 @@
 """A Service that also selects another team's Pod."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.conditions import (

@@ -1,7 +1,5 @@
 """A rollout that is stuck because of a typo in an image name."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.conditions import nothing_is_lost, runs_image

@@ -1,7 +1,5 @@
 """A paused rollout, and a second change that would be rolled out with it."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.conditions import next_rollout_finishes, nothing_is_lost, runs_image

@@ -1,7 +1,5 @@
 """A password in the manifest, and in the history of the manifest."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

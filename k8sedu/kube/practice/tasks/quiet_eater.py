@@ -1,7 +1,5 @@
 """A program that leaks memory, so that other Pods on its node are evicted."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt, State

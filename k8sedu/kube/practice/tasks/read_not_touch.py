@@ -1,7 +1,5 @@
 """A support user who may view two namespaces, but not change anything."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

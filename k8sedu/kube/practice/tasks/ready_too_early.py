@@ -1,7 +1,5 @@
 """Rollouts that lose requests, because Pods receive requests before their programs listen."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """A deleted claim, and a volume that still has the data."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt, State

@@ -1,7 +1,5 @@
 """A Service that refers to a port of its Pods by name, and a new version that renames this port."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.conditions import is_served_by, is_unharmed, nothing_is_lost, runs_image

@@ -1,7 +1,5 @@
 """A Deployment without Pods, in a namespace that enforces the restricted Pod Security Standard."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

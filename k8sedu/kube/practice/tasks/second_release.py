@@ -1,7 +1,5 @@
 """Install a chart a second time, with other values."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.conditions import is_unharmed, keeps_files, runs_image

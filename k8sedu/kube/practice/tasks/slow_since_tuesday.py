@@ -1,7 +1,5 @@
 """A CPU limit that is too low for the load in the evening."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """A canary release with an HTTPRoute: a header for the testers, and weights for everyone else."""
 
-from __future__ import annotations
-
 from functools import partial
 from random import Random
 

@@ -1,7 +1,5 @@
 """A ConfigMap that is mounted with subPath, and so never updated."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """A robot that may delete more than it should."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

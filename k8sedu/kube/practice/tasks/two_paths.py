@@ -1,7 +1,5 @@
 """An Ingress from scratch, with two paths for one host."""
 
-from __future__ import annotations
-
 from functools import partial
 from random import Random
 

@@ -1,7 +1,5 @@
 """A rolling update of a program whose disk can be attached to only one node at a time."""
 
-from __future__ import annotations
-
 from math import ceil
 from random import Random
 

@@ -1,7 +1,5 @@
 """Two bad versions in a row: one step back is not enough."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -1,7 +1,5 @@
 """A Pod that waits for a Service which has a different name."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import SECOND_US, Attempt

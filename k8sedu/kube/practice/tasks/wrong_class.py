@@ -1,7 +1,5 @@
 """A PersistentVolumeClaim with a StorageClass that does not exist in this cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 from typing import Any

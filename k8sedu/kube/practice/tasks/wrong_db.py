@@ -1,7 +1,5 @@
 """A short host name that refers to a different database in each namespace."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

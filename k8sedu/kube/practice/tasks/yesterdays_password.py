@@ -1,7 +1,5 @@
 """A Secret that has changed, and Pods that still have the old value."""
 
-from __future__ import annotations
-
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt

@@ -9,8 +9,6 @@ Source: kubernetes 1.30, pkg/proxy/iptables/proxier.go (syncProxyRules,
 writeServiceToEndpointRules).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cached_property
 from ipaddress import ip_address, ip_network

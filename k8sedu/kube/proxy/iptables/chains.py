@@ -8,8 +8,6 @@ Source: linux, net/ipv4/netfilter/ip_tables.c (ipt_do_table), net/netfilter/xt_n
 nf_nat_masquerade.c, nf_nat_redirect.c.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from functools import lru_cache

@@ -4,8 +4,6 @@
 Source: iptables(8), "PARAMETERS"; linux, net/ipv4/netfilter/ip_tables.c (ip_packet_match).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from ipaddress import ip_address, ip_network

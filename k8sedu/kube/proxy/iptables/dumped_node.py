@@ -9,8 +9,6 @@ Source: Docker's documentation, "Packet filtering and firewalls" (the rule of a 
 kubernetes/dns, cmd/node-cache (the address that a node's DNS cache uses).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from ipaddress import ip_address, ip_interface, ip_network

@@ -10,8 +10,6 @@ Source: iptables-save(8), iptables(8), nft(8), ipvsadm-save(8); iptables, iptabl
 (the warning of legacy tables).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

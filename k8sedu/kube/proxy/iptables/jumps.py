@@ -8,8 +8,6 @@ Source: kubernetes 1.30, pkg/proxy/iptables/proxier.go (iptablesJumpChains,
 iptablesKubeletJumpChains).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

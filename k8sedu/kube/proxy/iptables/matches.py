@@ -7,8 +7,6 @@ with side effects (a random number, an entry in a list) come last.
 Source: iptables-extensions(8), "MATCH EXTENSIONS"; linux, net/netfilter/xt_*.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import lru_cache
 from ipaddress import ip_address

@@ -9,8 +9,6 @@ Source: kubernetes 1.30, pkg/proxy/iptables/proxier.go (portProtoHash,
 servicePortEndpointChainName).
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from hashlib import sha256
 from typing import NamedTuple

@@ -9,8 +9,6 @@ Source: iptables-extensions(8) (set, physdev, owner, socket); linux, net/netfilt
 xt_owner.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.kube.proxy.iptables.conditions import Condition, State, format_option

@@ -8,8 +8,6 @@ condition does not matter.
 Left out: paths beyond `MAX_PATHS`. The result shows whether some were not tried.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 

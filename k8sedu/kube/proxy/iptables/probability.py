@@ -10,8 +10,6 @@ Source: kubernetes 1.30, pkg/proxy/iptables/proxier.go (computeProbability); ipt
 extensions/libxt_statistic.c; linux, xt_statistic.c.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 SCALE = 1 << 31

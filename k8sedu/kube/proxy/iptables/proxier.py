@@ -9,8 +9,6 @@ Source: kubernetes 1.30, pkg/proxy/iptables/proxier.go (syncProxyRules); KEP-345
 Left out: failures of iptables-restore, canary chains, and metrics.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from random import Random
 from typing import NamedTuple

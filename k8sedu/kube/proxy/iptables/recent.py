@@ -7,8 +7,6 @@ If a list is full, a new client replaces the client with the oldest entry, which
 Source: linux, net/netfilter/xt_recent.c (ip_list_tot = 100; recent_mt, recent_entry_reap).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 LIST_LENGTH = 100

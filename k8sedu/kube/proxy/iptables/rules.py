@@ -5,8 +5,6 @@ different address. So the address is compared first, as text, and a rule is pars
 address matches.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import cached_property, lru_cache

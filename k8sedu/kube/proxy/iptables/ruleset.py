@@ -5,8 +5,6 @@ Source: iptables-save(8), iptables-restore(8); iptables, iptables/iptables-resto
 Left out: counters; they are ignored, and printed as zero.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple, Protocol

@@ -9,8 +9,6 @@ Source: iptables 1.8, iptables/iptables.c (save_rule4), extensions/libxt_*.c (th
 libxtables/xtables.c.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 

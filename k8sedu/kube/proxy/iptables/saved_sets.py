@@ -13,8 +13,6 @@ Source: ipset(8).
 Left out: sets of interfaces and of hardware addresses. Conditions on them stay unknown.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import lru_cache
@@ -80,7 +78,7 @@ class SavedSet:
         matches = [
             (_prefix_length(member), is_member)
             for member, is_member in self._ranges
-            if all(map(_part_contains, self.parts, member, fields))
+            if all(map(_part_contains, self.parts, member, fields, strict=False))
         ]
         if not matches:
             return False

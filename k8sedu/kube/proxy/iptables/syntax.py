@@ -8,8 +8,6 @@ Source: iptables(8), iptables-extensions(8); iptables, xtables_save_string and s
 iptables/iptables.c.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

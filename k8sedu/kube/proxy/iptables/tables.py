@@ -6,8 +6,6 @@ only copied, not created again.
 Source: kubernetes 1.30, pkg/proxy/iptables/proxier.go (syncProxyRules).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from k8sedu.kube.proxy.iptables.blocks import Block, lines_of

@@ -6,8 +6,6 @@ Left out: targets without an effect on the path (LOG, TCPMSS, TTL, …); the pac
 next rule.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.proxy.iptables.syntax import Option, Parts
 from k8sedu.kube.proxy.packet import Packet
 

@@ -9,8 +9,6 @@ Source: iptables-extensions(8); ipset(8); projectcalico/felix (an interface per 
 chain that names each of them).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from ipaddress import ip_address, ip_interface

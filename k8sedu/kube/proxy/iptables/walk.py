@@ -13,8 +13,6 @@ Source: linux, net/netfilter (hook priorities: raw, conntrack, mangle, nat, filt
 net/netfilter/nf_nat_core.c (nf_nat_inet_fn: a packet without a connection is accepted).
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from random import Random

@@ -15,8 +15,6 @@ expire_quiescent_template are 1).
 Left out: one-packet scheduling, firewall marks, tunnels and direct routing.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from dataclasses import dataclass
 from typing import NamedTuple

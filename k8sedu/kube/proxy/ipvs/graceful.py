@@ -8,8 +8,6 @@ connections. UDP and SCTP servers are deleted immediately.
 Source: kubernetes 1.30, pkg/proxy/ipvs/graceful_termination.go, proxier.go (syncEndpoint).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 

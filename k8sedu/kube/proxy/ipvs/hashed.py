@@ -13,8 +13,6 @@ NSDI 2016, section 3.4.
 Left out: the flags sh-fallback, sh-port and mh-fallback, which kube-proxy never sets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import cycle, islice
 from math import gcd

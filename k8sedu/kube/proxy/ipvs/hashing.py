@@ -8,8 +8,6 @@ SipHash-1-3, the lower half of its result), net/netfilter/ipvs/ip_vs_sh.c and ip
 IPv6 addresses).
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from ipaddress import ip_address
 

@@ -7,8 +7,6 @@ not depend on the size of the set.
 Source: kubernetes 1.30, pkg/proxy/ipvs/ipset.go, ipset/ipset.go; the set types: ipset(8).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
 from typing import NamedTuple

@@ -4,8 +4,6 @@ mode.
 Source: ipvsadm(8); ipset(8), the format of `save`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from k8sedu.kube.proxy.ipvs.ipsets import IpSet

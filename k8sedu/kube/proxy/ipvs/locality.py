@@ -11,8 +11,6 @@ Source: linux, net/netfilter/ipvs/ip_vs_lblc.c, ip_vs_lblcr.c.
 Left out: the early removal of entries beyond 16,384 destinations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 

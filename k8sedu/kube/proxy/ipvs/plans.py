@@ -11,8 +11,6 @@ available, IPVS sends an error to the client (port unreachable) instead of dropp
 Source: kubernetes 1.30, pkg/proxy/ipvs/proxier.go (syncProxyRules, syncEndpoint).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
 from typing import NamedTuple

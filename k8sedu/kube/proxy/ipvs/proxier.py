@@ -11,8 +11,6 @@ whose name comes first gets it.
 Left out: --ipvs-exclude-cidrs, --ipvs-strict-arp, the health check server.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass

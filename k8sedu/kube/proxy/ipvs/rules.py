@@ -6,8 +6,6 @@ own rule.
 Source: kubernetes 1.30, pkg/proxy/ipvs/proxier.go (writeIptablesRules, createAndLinkKubeChain).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from k8sedu.kube.proxy.iptables.blocks import local_match

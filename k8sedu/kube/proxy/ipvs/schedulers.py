@@ -13,8 +13,6 @@ compute the server, and `locality` those that remember it.
 Left out: overload thresholds, which kube-proxy never sets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import gcd
 from typing import Protocol

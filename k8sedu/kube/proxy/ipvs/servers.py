@@ -11,8 +11,6 @@ Source: linux, net/netfilter/ipvs/ip_vs_ctl.c (ip_vs_add_service, __ip_vs_update
 __ip_vs_unlink_dest).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import NamedTuple

@@ -10,8 +10,6 @@ Source: linux, net/netfilter/ipvs/ip_vs_core.c (ip_vs_ops: LOCAL_IN, LOCAL_OUT, 
 ip_vs_xmit.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from random import Random
 

@@ -6,8 +6,6 @@
 - `older`: the lab without time of earlier releases, whose class is `Laboratory`
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.proxy.lab.older.laboratory import Laboratory
 from k8sedu.kube.proxy.lab.opening import lab
 

@@ -1,7 +1,5 @@
 """The menus, controls and settings of the lab for Services."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

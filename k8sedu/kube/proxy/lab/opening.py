@@ -1,7 +1,5 @@
 """Opens the lab for Services on a default run."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import cast
 

@@ -4,8 +4,6 @@ Every action adds a line to the script; see `k8sedu.stage.widgets.script_lab`. O
 walk does not: it is another picture of the same moment.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import cast

@@ -3,8 +3,6 @@
 Every control is a line of the script, so that the trials of a puzzle can repeat it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Self, cast

@@ -1,7 +1,5 @@
 """How time passes in the shop of a Service's or a cluster's lab."""
 
-from __future__ import annotations
-
 from k8sedu.kube.customers.lab import ControlError
 from k8sedu.kube.proxy.views.shop.film import TICK_MS, choose_tick_us
 from k8sedu.kube.proxy.views.shop.live import WINDOW_TICKS

@@ -3,8 +3,6 @@
 Source: kubernetes 1.30, pkg/proxy/nftables/proxier.go (setupNFTables).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
 

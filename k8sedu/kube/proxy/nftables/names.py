@@ -9,8 +9,6 @@ Source: kubernetes 1.30, pkg/proxy/nftables/proxier.go (servicePortChainNameBase
 servicePortEndpointChainNameBase); KEP-3866; knftables, types.go (NameLengthMax).
 """
 
-from __future__ import annotations
-
 from base64 import b32encode
 from functools import lru_cache
 from hashlib import sha256

@@ -9,8 +9,6 @@ Source: kubernetes 1.30, pkg/proxy/nftables/proxier.go (syncProxyRules,
 writeServiceToEndpointRules).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from ipaddress import ip_address, ip_network
 from typing import NamedTuple

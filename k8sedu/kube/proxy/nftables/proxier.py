@@ -8,8 +8,6 @@ Source: kubernetes 1.30, pkg/proxy/nftables/proxier.go (syncProxyRules; 1.30 rew
 each transaction, with the same result; later releases send only changes, as here); KEP-3866.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass

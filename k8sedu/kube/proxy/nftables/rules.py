@@ -8,8 +8,6 @@ Source: nft(8), "STATEMENTS" and "EXPRESSIONS".
 Left out: statements that kube-proxy does not write.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field

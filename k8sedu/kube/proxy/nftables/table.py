@@ -3,8 +3,6 @@
 Source: nft(8); kubernetes-sigs/knftables, fake.go (Dump), for the form of the listing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 

@@ -7,8 +7,6 @@ Services or thirty thousand.
 Source: nft(8); linux, net/netfilter/nf_tables_core.c (nft_do_chain).
 """
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -15,8 +15,6 @@ Read in this order:
 Left out: the network between the nodes. A packet arrives immediately if the Pod exists.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from operator import attrgetter

@@ -5,12 +5,10 @@ of its own, such as a counter, would choose differently the second time. So each
 the function is called only for requests that are new.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from random import Random
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.policies import Policy
@@ -28,7 +26,7 @@ class ReadyPod(NamedTuple):
     """
 
 
-BalancerFunction: TypeAlias = Callable[[list[ReadyPod], Random], ReadyPod]
+type BalancerFunction = Callable[[list[ReadyPod], Random], ReadyPod]
 
 
 class Choices:

@@ -5,8 +5,6 @@ Each packet follows the rules of its own node. The chosen Pod may no longer exis
 A client schedules calls instead of being a SimPy process, which a checkpoint could not restore.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from functools import partial
 from typing import Any, Protocol
@@ -21,7 +19,7 @@ from k8sedu.kube.proxy.sim.recording import Recording
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.sim.seeds import stream
 
-Process = Generator[simpy.Event, Any, None]
+Process = Generator[simpy.Event, Any]
 """The type of a SimPy process, for programs that add their own clients."""
 HOST = 200
 """The client's host number in its node's Pod network."""

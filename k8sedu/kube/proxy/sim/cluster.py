@@ -8,8 +8,6 @@ so a node with old rules sends packets to an address that no longer exists.
 Left out: the scheduler. The number of a Pod determines its node.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Mapping
 from contextlib import suppress

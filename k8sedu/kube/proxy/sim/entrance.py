@@ -9,8 +9,6 @@ asks only the part of its mode that chooses, and the tests compare the result wi
 Left out: the customers' entries in conntrack, which affect no choice.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from functools import partial
 from typing import Any, Protocol, cast

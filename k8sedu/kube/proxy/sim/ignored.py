@@ -3,8 +3,6 @@
 The run has no scheduler and no workload controllers, and its Pods always start.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

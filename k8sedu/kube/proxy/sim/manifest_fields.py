@@ -4,8 +4,6 @@ Any other field causes a warning. A *checked* field is harmless with most values
 `ignored` warns about the others.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.used_fields import EVERY, UsedFields, prefix_paths
 
 

@@ -4,8 +4,6 @@ Left out: addresses (a run assigns its own), and Pods that have ended or have no
 because no EndpointSlice lists them. The module `ignored` warns about everything else.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -2,8 +2,6 @@
 requests.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The plan of a run: the faults of its script, sorted by time; see `kube.proxy.faults`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

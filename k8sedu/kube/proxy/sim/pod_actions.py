@@ -1,7 +1,5 @@
 """What the lines of a script do to a Service; `kube.proxy.faults` declares the lines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Users' SimPy processes in the run of a Service; `k8sedu.sim.rehearsal` explains how they run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import partial
 

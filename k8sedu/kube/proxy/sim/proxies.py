@@ -7,8 +7,6 @@ itself. Until then, the node keeps sending connections to this Pod, and they are
 Source: `kube.proxy.sync_limits`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial

@@ -9,8 +9,6 @@ Left out: a latency table (575, 614, 1023, 1821 µs) that is often copied withou
 figures of nftables, which were published as charts without numbers.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

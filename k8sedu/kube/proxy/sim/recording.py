@@ -4,8 +4,6 @@ The events of Pods are derived from writes to the API server. Only a sudden deat
 any write.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any, Protocol, cast
 

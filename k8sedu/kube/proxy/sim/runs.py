@@ -1,7 +1,5 @@
 """Everything that a run depends on, and how it is run and repeated."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from operator import attrgetter

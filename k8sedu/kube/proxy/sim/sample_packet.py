@@ -4,8 +4,6 @@ A run does not record the text of its rules. They do not depend on the traffic, 
 repeated without clients, which takes little time however long it is.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.proxy.example_service import ADDRESS, OUTSIDE, addresses_on

@@ -6,12 +6,10 @@ the kernel. So the numbers are the same on every machine. If you pass a clock, y
 seconds that this model takes on your machine; `published` has measurements of real clusters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from random import Random
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from k8sedu.host.progress import collect_with_progress
 from k8sedu.kube.proxy.backends import Backend
@@ -31,7 +29,6 @@ from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.sim.seeds import stream
 
 Clock = Callable[[], float]
-T = TypeVar("T")
 MEASURING = Words("Measuring", "正在测量")
 CASES = Words("cases", "种情况")
 SIZES = (10, 1_000, 10_000, 30_000)
@@ -190,7 +187,7 @@ class _Trial(NamedTuple):
             walk_s=mean_walk_s,
         )
 
-    def _time_call(self, action: Callable[[], T]) -> tuple[T, float | None]:
+    def _time_call[T](self, action: Callable[[], T]) -> tuple[T, float | None]:
         if self.clock is None:
             return action(), None
         start = self.clock()

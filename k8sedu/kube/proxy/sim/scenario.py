@@ -7,8 +7,6 @@
 The settings of `simulate` come before the lines.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The Service of a run with its Pods and nodes, as the API server gets them."""
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects import Node, Pod, Service
 from k8sedu.kube.api.reader import AMOUNTS, plain_node
 from k8sedu.kube.proxy.example_service import ADDRESS

@@ -1,7 +1,5 @@
 """The settings of a run, without its plan."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.corrections import Correction

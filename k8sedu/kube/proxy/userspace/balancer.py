@@ -9,8 +9,6 @@ Left out: the real kube-proxy shuffles the list of endpoints whenever the list c
 list keeps its order.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 DIAL_TIMEOUTS_MS = (250, 500, 1_000, 2_000)

@@ -11,8 +11,6 @@ Left out: traffic policies, source ranges and terminating endpoints, which this 
 supported.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from heapq import heappop, heappush

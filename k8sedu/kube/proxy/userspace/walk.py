@@ -7,8 +7,6 @@ the client waits, up to four times. With UDP, there is no connection attempt tha
 Source: kubernetes 1.25, pkg/proxy/userspace/proxysocket.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 from typing import NamedTuple, Protocol

@@ -13,8 +13,6 @@
   thousands of Services
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

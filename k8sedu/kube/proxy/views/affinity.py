@@ -5,8 +5,6 @@ Without affinity, a row has mixed colors. With affinity, it has one color until 
 expires or the Pod is removed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from matplotlib.axes import Axes

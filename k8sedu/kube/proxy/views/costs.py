@@ -6,8 +6,6 @@ Published measurements are in seconds on real clusters; they have their own axis
 measurement is labeled with its source.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

@@ -5,8 +5,6 @@ Each node has a lane. It is red while the node's rules contain a dead endpoint; 
 request. All data comes from the frames of a run: the rules of each node, and the running Pods.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 import pandas as pd

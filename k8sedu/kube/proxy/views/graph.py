@@ -2,8 +2,6 @@
 describe them, and the connections that reached its Pods through the ClusterIP and a NodePort.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

@@ -5,8 +5,6 @@ Each mode has a column, and each chain or lookup has a row. All columns advance 
 a time, so you can see one mode finish while another is still checking its chains.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 from typing import Any, Literal, NamedTuple

@@ -4,8 +4,6 @@ mode has a column, and the answers appear one by one.
 Left out: the chains of each mode, which the detailed film shows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 

@@ -2,8 +2,6 @@
 filled; the others have only a colored outline.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 

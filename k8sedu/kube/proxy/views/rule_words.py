@@ -10,8 +10,6 @@ grammar and a dump of a real node contains nothing else. `rule_texts` has the te
 itself writes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import NamedTuple

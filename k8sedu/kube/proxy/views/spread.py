@@ -10,8 +10,6 @@ Left out: a test for all endpoints together; with the default confidence of 0.99
 hundred is outside the band by chance.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from statistics import NormalDist

@@ -4,8 +4,6 @@ A walk is a list of steps. A slide has room for only a few chains, so the steps 
 form a page, or two if the chains do not fit. Within a page, chains do not move.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple

@@ -22,8 +22,6 @@ Left out: extenders, which are external programs. A file with extenders is rejec
 them would change the result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Literal, NamedTuple
 

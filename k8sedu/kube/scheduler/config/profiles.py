@@ -7,8 +7,6 @@ Source: kubernetes 1.35, pkg/scheduler/profile/profile.go, apis/config/types.go
 (KubeSchedulerProfile, Plugins).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 

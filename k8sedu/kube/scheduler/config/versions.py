@@ -16,8 +16,6 @@ Source: kubernetes, pkg/scheduler/apis/config/v1beta2/default_plugins.go; KEP 78
 Left out: v1beta1; Kubernetes 1.22 was the last release to read it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -14,8 +14,6 @@ pkg/controller/podgc/gc_controller.go (gcOrphaned).
 Left out: time. A quota or limit range applies to all objects in the files, whatever their order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -13,8 +13,6 @@ Left out: order and time. A StatefulSet creates one Pod after another, and a Cro
 schedule; here all Pods exist from the start.
 """
 
-from __future__ import annotations
-
 import hashlib
 import itertools
 import json

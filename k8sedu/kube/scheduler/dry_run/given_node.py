@@ -10,8 +10,6 @@ Source: kubernetes, pkg/kubelet/lifecycle/predicate.go, pkg/kubelet/volumemanage
 Left out: affinity, taints and ports, which the kubelet also checks.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.matching.volume_claims import is_bound
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.scheduler.state.cluster import Cluster

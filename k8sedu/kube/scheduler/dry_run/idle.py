@@ -4,8 +4,6 @@ If the node selector of a DaemonSet matches no node, "0 of 0 pods placed" is tru
 `kubectl get` also shows only 0, and you have to find the reason in the spec.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.api.objects import (

@@ -5,8 +5,6 @@ A result based on it is wrong if the real cluster has them. So a hint names the 
 command that exports it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container
 
 from k8sedu.kube.api.objects.cluster import PriorityClass

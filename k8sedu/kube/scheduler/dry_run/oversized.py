@@ -5,8 +5,6 @@ million CPUs instead of half a CPU. A full cluster may have space again later, b
 resolves itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container
 
 from k8sedu.kube.api.quantity import Quantity

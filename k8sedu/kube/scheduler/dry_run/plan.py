@@ -10,8 +10,6 @@ nominated node stays reserved. Volumes are provisioned immediately.
 Source: kubernetes 1.35, pkg/scheduler/schedule_one.go; what comes before it is in `creation`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Collection, Iterable, Iterator

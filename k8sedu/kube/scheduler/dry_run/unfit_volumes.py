@@ -5,8 +5,6 @@ Its event shows only this last step: `storageclass.storage.k8s.io "manual" not f
 created a volume by hand, you need to know why it does not match.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.api import selectors

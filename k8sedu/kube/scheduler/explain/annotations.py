@@ -7,8 +7,6 @@ Source: kubernetes-sigs/kube-scheduler-simulator,
 simulator/scheduler/plugin/{annotation,resultstore}, simulator/docs/how-it-works.md.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

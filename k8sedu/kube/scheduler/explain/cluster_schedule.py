@@ -1,7 +1,5 @@
 """What the tables and the picture of a whole cluster's schedule need besides its trace."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

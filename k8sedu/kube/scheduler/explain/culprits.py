@@ -8,8 +8,6 @@ A status has no other code for its cause than Kubernetes' message. So whole mess
 with the constants in `reasons`, which the plugins use, too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 

@@ -7,8 +7,6 @@ is only one. The chosen node is always the one that `Framework.schedule` returns
 Source: none for the format; `annotations` uses the format of the kube-scheduler-simulator.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

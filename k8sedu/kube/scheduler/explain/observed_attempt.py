@@ -1,7 +1,5 @@
 """One attempt of a running scheduler, with the objects that explain its result."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

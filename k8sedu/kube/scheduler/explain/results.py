@@ -3,8 +3,6 @@
 Source: none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Source: none.
 """
 
-from __future__ import annotations
-
 import unicodedata
 from collections.abc import Iterator, Sequence
 from textwrap import wrap

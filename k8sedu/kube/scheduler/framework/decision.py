@@ -6,8 +6,6 @@ Source: kubernetes 1.35, pkg/scheduler/schedule_one.go (ScheduleResult),
 staging/src/k8s.io/kube-scheduler/framework/types.go (Diagnosis, FitError).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from copy import copy

@@ -10,8 +10,6 @@ the Pod to the table (`table.add_pod`), binds it, or evicts victims.
 Source: kubernetes 1.35, pkg/scheduler/schedule_one.go, framework/runtime/framework.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 import numpy as np

@@ -11,8 +11,6 @@ Left out: the real scheduler filters with 16 threads, so it may visit a few more
 number is random.
 """
 
-from __future__ import annotations
-
 MIN_FEASIBLE_NODES_TO_FIND = 100
 MIN_FEASIBLE_NODES_PERCENTAGE_TO_FIND = 5
 

@@ -8,12 +8,9 @@ Source: kubernetes 1.34 and 1.35, pkg/scheduler/schedule_one.go (selectHost; nod
 container/heap.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import lru_cache
 from random import Random
-from typing import TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
@@ -21,7 +18,7 @@ from numpy.typing import NDArray
 from k8sedu.kube.scheduler.releases import has
 from k8sedu.kube.scheduler.statuses import Ints
 
-TieBreak: TypeAlias = Callable[[Sequence[str], Sequence[int]], int]
+type TieBreak = Callable[[Sequence[str], Sequence[int]], int]
 """Called with the names and totals of all feasible nodes in the order of the search. Returns the
 position of the chosen node.
 """

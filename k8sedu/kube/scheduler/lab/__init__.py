@@ -8,8 +8,6 @@
 - `older`: the lab of releases up to 0.7.0, whose class is `Laboratory`
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.scheduler.lab.older.laboratory import Laboratory
 from k8sedu.kube.scheduler.lab.opening import lab
 

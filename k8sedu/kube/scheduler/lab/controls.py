@@ -1,7 +1,5 @@
 """The controls that edit the new Pod. The options of their lists depend on the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The film of a running lab. After an action or an edit, only its future is drawn again."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import count
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Open the scheduler's lab on your own objects, or on an example."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import partial
 from typing import cast

@@ -1,7 +1,5 @@
 """What the scheduler would do with a Pod that does not exist yet."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from k8sedu.kube.api.objects import Pod

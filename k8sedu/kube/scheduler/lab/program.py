@@ -1,7 +1,5 @@
 """The run of a lab as Python code. A scenario file could not hold its manifests and its profile."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from functools import lru_cache
 

@@ -4,8 +4,6 @@ Every action is a script line; see `k8sedu.stage.widgets.script_lab`. Editing th
 action, because it changes only the preview.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, cast

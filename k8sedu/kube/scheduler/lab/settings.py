@@ -1,7 +1,5 @@
 """The controls that start the run over: the profile, the release, and how fast failover is."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

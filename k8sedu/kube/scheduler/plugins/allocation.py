@@ -9,18 +9,16 @@ plugins/noderesources/{least_allocated,most_allocated,requested_to_capacity_rati
 resource_allocation}.go, plugins/helper/shape_score.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from itertools import pairwise
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
 
 from k8sedu.kube.scheduler.statuses import MAX_SCORE, Ints, Truth
 
-Formula: TypeAlias = Callable[[Ints, Ints], Ints]
+type Formula = Callable[[Ints, Ints], Ints]
 """(allocatable, requested) → score of one resource."""
 
 

@@ -6,8 +6,6 @@ weights, and missing requests count as 0. Both differ from the strategies of Nod
 Source: kubernetes 1.35 and 1.36, plugins/noderesources/balanced_allocation.go.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar, Literal
 
 import numpy as np

@@ -6,8 +6,6 @@ Left out: nodes that have migrated these disks to a CSI driver, as an annotation
 shows; NodeVolumeLimits counts the disks of these nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, ClassVar
 

@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, staging/src/k8s.io/kube-scheduler/framework/cycle_state.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING, Any

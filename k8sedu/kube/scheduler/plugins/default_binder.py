@@ -4,8 +4,6 @@ does that.
 Source: kubernetes 1.35, plugins/defaultbinder/default_binder.go.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from k8sedu.kube.scheduler.plugins.cycle import Cycle

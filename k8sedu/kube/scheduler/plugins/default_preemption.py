@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, plugins/defaultpreemption/default_preemption.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any, ClassVar
 

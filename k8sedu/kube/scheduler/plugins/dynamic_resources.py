@@ -5,8 +5,6 @@ Left out: the claims themselves. Pods without claims are skipped, as in the real
 claims are rejected with an explanation, since placing them as if they had none would be wrong.
 """
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 import numpy as np

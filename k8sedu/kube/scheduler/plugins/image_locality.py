@@ -6,8 +6,6 @@ node with the image would attract all Pods that use it.
 Source: kubernetes 1.35, plugins/imagelocality/image_locality.go.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 import numpy as np

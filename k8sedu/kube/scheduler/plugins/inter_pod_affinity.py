@@ -11,8 +11,6 @@ the *required* affinity of existing Pods attracts the Pod a little (`hardPodAffi
 Source: kubernetes 1.35, plugins/interpodaffinity/{filtering,scoring,plugin}.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import ClassVar, Literal
 

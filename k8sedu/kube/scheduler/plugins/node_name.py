@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, plugins/nodename/node_name.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import ClassVar
 

@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, plugins/nodeports/node_ports.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import ClassVar
 

@@ -8,8 +8,6 @@ Source: kubernetes 1.35, plugins/noderesources/{fit,resource_allocation}.go,
 apis/config/v1/defaults.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import ClassVar, Literal
 

@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, plugins/nodeunschedulable/node_unschedulable.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import ClassVar
 

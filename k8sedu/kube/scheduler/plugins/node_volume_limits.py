@@ -5,8 +5,6 @@ Left out: in-tree volumes, such as `awsElasticBlockStore`, on nodes that have mi
 driver. Only CSI volumes count.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar

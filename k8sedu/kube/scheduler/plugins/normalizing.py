@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, pkg/scheduler/framework/plugins/helper/normalize_score.go.
 """
 
-from __future__ import annotations
-
 import numpy as np
 
 from k8sedu.kube.scheduler.statuses import MAX_SCORE, Ints

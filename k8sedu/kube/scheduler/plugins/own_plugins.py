@@ -13,8 +13,6 @@ often returns a single number instead of a column.
 Source: none; the checks follow kubernetes 1.35, framework/runtime/framework.go (RunScorePlugins).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, ClassVar
 

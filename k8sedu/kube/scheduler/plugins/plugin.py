@@ -11,8 +11,6 @@ Source: kubernetes 1.35, staging/src/k8s.io/kube-scheduler/framework/interface.g
 Left out: Sign (batches of identical Pods), which affects only the speed, not the result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 

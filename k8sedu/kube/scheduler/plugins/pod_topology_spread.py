@@ -7,8 +7,6 @@ have a higher weight (the logarithm of the number), since their counts are small
 Source: kubernetes 1.35, plugins/podtopologyspread/{filtering,scoring}.go.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from typing import ClassVar, NamedTuple

@@ -4,8 +4,6 @@ waited longer.
 Source: kubernetes 1.35, plugins/queuesort/priority_sort.go.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from k8sedu.kube.scheduler.plugins.plugin import Plugin

@@ -4,8 +4,6 @@ Source: kubernetes 1.22 to 1.35, pkg/scheduler/apis/config/v1/default_plugins.go
 (algorithmprovider/registry.go before 1.23).
 """
 
-from __future__ import annotations
-
 import importlib
 
 from k8sedu.kube.scheduler.plugins.plugin import Plugin

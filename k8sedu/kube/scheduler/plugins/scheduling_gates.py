@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, plugins/schedulinggates/scheduling_gates.go.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from k8sedu.kube.scheduler.plugins.plugin import Plugin

@@ -9,8 +9,6 @@ A *domain* is the set of nodes with one value of a topology key, such as a zone.
 Source: kubernetes 1.35, plugins/podtopologyspread/{common,plugin}.go, plugins/helper/spread.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NamedTuple
 

@@ -4,8 +4,6 @@ fewer soft taints.
 Source: kubernetes 1.35, plugins/tainttoleration/taint_toleration.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import ClassVar
 

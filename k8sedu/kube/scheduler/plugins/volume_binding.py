@@ -7,8 +7,6 @@ Provisioning a volume is the provisioner's task: the claim gets the annotation t
 stays unbound.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar, Literal, NamedTuple
 

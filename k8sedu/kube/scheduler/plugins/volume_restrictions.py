@@ -4,8 +4,6 @@ Pod.
 Source: kubernetes 1.35, plugins/volumerestrictions/volume_restrictions.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 

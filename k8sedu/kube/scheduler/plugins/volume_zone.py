@@ -6,8 +6,6 @@ that only have labels.
 Source: kubernetes 1.35, plugins/volumezone/volume_zone.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import ClassVar
 

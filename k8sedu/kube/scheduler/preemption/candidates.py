@@ -15,8 +15,6 @@ Here the nodes keep the order of the search. The search starts at a random node 
 node depends on the run's seed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

@@ -16,8 +16,6 @@ plugins/defaultpreemption/default_preemption.go.
 Left out: extenders, and Pods of a group that are preempted together.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 

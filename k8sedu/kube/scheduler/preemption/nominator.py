@@ -10,8 +10,6 @@ Source: kubernetes 1.35, pkg/scheduler/backend/queue/nominator.go, framework/run
 (RunFilterPluginsWithNominatedPods).
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.scheduler.preemption.victims import priority_of
 

@@ -13,8 +13,6 @@ Source: kubernetes 1.35, pkg/scheduler/framework/plugins/defaultpreemption/defau
 GetEarliestPodStartTime).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple
 

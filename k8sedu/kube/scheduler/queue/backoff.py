@@ -8,8 +8,6 @@ priority and leave the backoff queue together.
 Source: kubernetes, pkg/scheduler/backend/queue/backoff_queue.go; KEP-5142.
 """
 
-from __future__ import annotations
-
 import math
 from typing import NamedTuple
 

@@ -10,8 +10,6 @@ pkg/scheduler/framework/events.go.
 Left out: events for ResourceClaims, and for storage objects other than PersistentVolumeClaims.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -7,16 +7,12 @@ Source: kubernetes, pkg/scheduler/backend/heap/heap.go, which stores the positio
 instead.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Callable, Iterator
-from typing import Any, Generic, TypeVar
-
-ItemT = TypeVar("ItemT")
+from typing import Any
 
 
-class Heap(Generic[ItemT]):
+class Heap[ItemT]:
     """Items by name, the smallest at the top. Push, pop and remove cost O(log items) on average.
 
     >>> heap = Heap(lambda word: len(word))

@@ -12,8 +12,6 @@ pkg/scheduler/framework/plugins; KEP-4247.
 Left out: for volumes and resource claims, hints check only the kind of the event.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 

@@ -5,8 +5,6 @@ Source: kubernetes 1.35, pkg/scheduler/framework/types.go (QueuedPodInfo);
 plugins/queuesort/priority_sort.go.
 """
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from k8sedu.kube.api.objects.pod import Pod

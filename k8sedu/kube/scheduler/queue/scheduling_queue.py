@@ -19,8 +19,6 @@ Source: kubernetes 1.35, pkg/scheduler/backend/queue/scheduling_queue.go, active
 Left out: threads, and groups of Pods.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from enum import IntEnum
 from itertools import chain

@@ -20,8 +20,6 @@ Read in this order:
 Source: kubernetes 1.35, pkg/scheduler.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace

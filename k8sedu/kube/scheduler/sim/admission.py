@@ -4,8 +4,6 @@ A run describes its Pods before it creates them, and Borg has no API server at a
 own admission plugins are applied in advance.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from k8sedu.kube.api.errors import ApiError

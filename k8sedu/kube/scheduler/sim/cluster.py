@@ -10,8 +10,6 @@ Left out: the loops of the workloads' controllers (see `replacements`), the kube
 Pods, and the network.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property, partial

@@ -1,7 +1,5 @@
 """The Pods that a script creates: by name with `create`, and in a steady stream with `jobs`."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from functools import partial

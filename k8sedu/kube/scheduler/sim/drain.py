@@ -1,7 +1,5 @@
 """The line `drain`, which waits until the Pods of its node are gone."""
 
-from __future__ import annotations
-
 from k8sedu.kube.kubectl import Result
 from k8sedu.kube.kubectl.draining import Draining
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster

@@ -11,8 +11,6 @@ Source: Kubernetes documentation, "Considerations for large clusters" (5,000 nod
 "Scheduler Performance Tuning".
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@ records it in a step of the kind "order", and takes an `ApiError` as its refusal
 Left out: changes to a Pod's spec, which is almost immutable.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.kube.api.objects import Pod

@@ -4,12 +4,10 @@ and taints.
 `k8sedu.kube.scheduler.frames.KubeParts` declares the fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from itertools import filterfalse, repeat
 from operator import attrgetter
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from k8sedu.kube.api.objects import Node, Pod, PodDisruptionBudget, Taint
 from k8sedu.kube.scheduler.frames import describe_budget
@@ -26,7 +24,7 @@ from k8sedu.kube.sim.scheduler import Scheduler
 from k8sedu.kube.sim.scheduler_loop import SchedulerLoop
 from k8sedu.trace import Frozen
 
-Keep: TypeAlias = Callable[[str, Any, Callable[[], Frozen]], Frozen]
+type Keep = Callable[[str, Any, Callable[[], Frozen]], Frozen]
 """The type of `Frames.keep`, which reuses a part of the frame while its state is unchanged."""
 
 

@@ -4,8 +4,6 @@ Both create the Pods of a workload at once, without its controller. Some of that
 matters only in certain runs, such as the order of a StatefulSet's Pods. Only those runs warn.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -9,8 +9,6 @@ both. The Pod `web-0` runs the task `web/0`, and so does its replacement `web-0-
 A fraction of a GPU is rounded up: Kubernetes assigns whole devices.
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """Add lines to a cluster that is already running, as a lab and a user's process do."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from fractions import Fraction
 from functools import partial

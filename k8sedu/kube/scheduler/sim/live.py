@@ -4,8 +4,6 @@ It also keeps *samples* of the cluster. A step is not enough for a preview, beca
 the manifests, and some changes have no step, such as the taint that follows a cordon.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,9 +1,7 @@
 """The `objects` and `arrivals` of a run as users give them: manifest text, a path, or objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
@@ -30,7 +28,7 @@ from k8sedu.trace.moments import read_time_us
 from k8sedu.trace.scalars import Duration
 from k8sedu.workload.jobs import Workload
 
-Arrivals: TypeAlias = Iterable[tuple[Duration, Objects]]
+type Arrivals = Iterable[tuple[Duration, Objects]]
 
 
 def read_inputs(

@@ -4,8 +4,6 @@ A command is a line of the script or of `changes`. As in every system, it can al
 `at 5000 request "cordon n1"` is `at 5000 cordon n1`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

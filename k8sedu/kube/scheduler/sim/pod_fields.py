@@ -1,18 +1,16 @@
 """The fields of `create`, such as `cpu=2`, and the part of a manifest that each one sets."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from functools import partial
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.kube.scheduler.builders import HOSTNAME, ZONE
 from k8sedu.kube.sim.container_behavior import RUNS_MS
 from k8sedu.sim.grammar import format_time, parse_time
 
-Labels: TypeAlias = Mapping[str, str]
-Path: TypeAlias = tuple[str | int, ...]
+type Labels = Mapping[str, str]
+type Path = tuple[str | int, ...]
 
 TOPOLOGY_KEYS = {"node": HOSTNAME, "zone": ZONE}
 SHORT_KEYS = {key: name for name, key in TOPOLOGY_KEYS.items()}
@@ -41,7 +39,7 @@ class PodField(NamedTuple):
         """Return the text that gives exactly this value, or "" if there is none."""
         try:
             text = self.guess(value)
-        except (LookupError, ValueError):
+        except LookupError, ValueError:
             return ""
         return text if self.accepts(text) and self.build(text, labels) == value else ""
 

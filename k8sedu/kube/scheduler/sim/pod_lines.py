@@ -7,8 +7,6 @@ True
 'web app=web cpu=2 apart=node {"spec":{"hostNetwork":true}}'
 """
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any, NamedTuple
@@ -53,7 +51,7 @@ class PodLine(NamedTuple):
             manifest.refuse_unknown(line.build_pod())
         except K8sEduError as error:
             raise FaultError(str(error)) from None
-        except (ValueError, TypeError, LookupError, AttributeError, RecursionError):
+        except ValueError, TypeError, LookupError, AttributeError, RecursionError:
             raise FaultError(f"got {line.rest!r:.60}, expected a part of a Pod as JSON") from None
         return line
 

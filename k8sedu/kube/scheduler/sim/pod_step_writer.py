@@ -4,8 +4,6 @@ The frames that all cluster managers share have one entry for each task, which h
 newest Pod. An older Pod holds its resources until it is gone, in an entry named `job/pod`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Users' SimPy processes beside the scheduler; `k8sedu.sim.rehearsal` explains how they run."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import partial
 

@@ -6,8 +6,6 @@ in the API server, not on the nodes themselves: a Pod counts as lost when its no
 unreachable, not when the node fails.
 """
 
-from __future__ import annotations
-
 from itertools import count, repeat
 from typing import Any, Protocol
 

@@ -16,11 +16,9 @@ Left out: all other work of these controllers, such as scaling, updates, the lat
 Job, and deleting the Pods of a failed Job.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping
-from typing import Protocol, TypeVar, cast
+from typing import Protocol, cast
 
 from k8sedu.kube.api.objects import ApiObject, DaemonSet, Job, Node, Pod, StatefulSet
 from k8sedu.kube.controllers.daemonsets.pods import fit, node_of
@@ -37,7 +35,6 @@ from k8sedu.kube.controllers.jobs.plan import has_failed
 from k8sedu.kube.controllers.statefulsets.pods import ordinal_of, ordinals_of
 from k8sedu.kube.scheduler.sim.settings import Settings
 
-Owner = TypeVar("Owner", bound=ApiObject)
 RETRY_MS = 1_000
 
 
@@ -176,7 +173,7 @@ class Replacements:
         """Return what shares a backoff and a limit: one index, or the whole Job."""
         return task if has_per_index_limit(self._find_owner(Job, pod)) else _owner_key(pod)
 
-    def _find_owner(self, kind: type[Owner], pod: Pod) -> Owner:
+    def _find_owner[Owner: ApiObject](self, kind: type[Owner], pod: Pod) -> Owner:
         """Return the owner of a Pod, or one with the default settings if the run lacks it."""
         return cast(Owner, self._owners.get((kind.KIND, _owner_key(pod))) or kind())
 

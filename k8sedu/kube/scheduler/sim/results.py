@@ -1,7 +1,5 @@
 """Turn what a simulated cluster has recorded into a run."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster

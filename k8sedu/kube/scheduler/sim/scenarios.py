@@ -18,8 +18,6 @@ replaces it). Instead, `objects shop.yaml` names manifests in the scenario's fol
 `machines`, `jobs` and `users` generate a workload. All other lines are settings of `simulate`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple

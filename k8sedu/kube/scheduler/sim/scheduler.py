@@ -2,8 +2,6 @@
 trace.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Mapping
 from typing import Any, Protocol
 

@@ -2,8 +2,6 @@
 supported faults.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from itertools import filterfalse
 from typing import Any, NamedTuple

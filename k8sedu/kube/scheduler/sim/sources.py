@@ -5,8 +5,6 @@ They are JSON in the last frame. Among the parameters they would change the dige
 Left out: the code of your own plugins.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

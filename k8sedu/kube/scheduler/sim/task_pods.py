@@ -3,8 +3,6 @@
 A replacement runs the same task as the Pod that it replaces, which may still be terminating.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from k8sedu.kube.api.objects import Pod

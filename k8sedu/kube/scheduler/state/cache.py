@@ -14,8 +14,6 @@ if expiry is enabled (it is disabled in today's scheduler).
 Source: kubernetes 1.35, pkg/scheduler/backend/cache/interface.go (the state machine), cache.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

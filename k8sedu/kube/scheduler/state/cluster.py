@@ -6,8 +6,6 @@ Source: kubernetes 1.35, pkg/scheduler/eventhandlers.go (which Pods enter the ca
 kube-scheduler/framework/listers.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 Source: none; textbooks call an array that doubles its size when it is full a dynamic array.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ Source: none; kube-scheduler uses a generation per node instead, and a list of n
 (backend/cache/cache.go).
 """
 
-from __future__ import annotations
-
 import weakref
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

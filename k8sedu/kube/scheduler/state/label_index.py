@@ -8,14 +8,10 @@ Pods by label, and only the few candidates are fully evaluated.
 Source: none; search engines call it an inverted index.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Mapping
-from typing import Generic, TypeVar
 
 from k8sedu.kube.api.selectors import Selector
 
-Item = TypeVar("Item", bound=Hashable)
 Pair = tuple[str, str]
 
 
@@ -39,7 +35,7 @@ def anchors(selector: Selector) -> tuple[Pair, ...] | None:
     )
 
 
-class BySelector(Generic[Item]):
+class BySelector[Item: Hashable]:
     """An index of items that each have a selector. Labels are used to look them up.
 
     >>> from k8sedu.kube.api.selectors import parse
@@ -77,7 +73,7 @@ class BySelector(Generic[Item]):
             yield from self._by_pair.get(pair, ())
 
 
-class ByLabels(Generic[Item]):
+class ByLabels[Item: Hashable]:
     """An index of items that each have labels. A selector is used to look them up.
 
     >>> from k8sedu.kube.api.selectors import parse
@@ -113,7 +109,9 @@ class ByLabels(Generic[Item]):
             yield from self._by_pair.get(pair, ())
 
 
-def _remove_item(by_pair: dict[Pair, dict[Item, None]], pair: Pair, item: Item) -> None:
+def _remove_item[Item: Hashable](
+    by_pair: dict[Pair, dict[Item, None]], pair: Pair, item: Item
+) -> None:
     del by_pair[pair][item]
     if not by_pair[pair]:
         del by_pair[pair]

@@ -7,8 +7,6 @@ once per *value*, and looked up for each node.
 Source: none; databases call it dictionary encoding.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

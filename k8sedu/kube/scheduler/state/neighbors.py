@@ -12,8 +12,6 @@ Source: none for the index; Pods are counted as in kubernetes 1.35, plugins/inte
 plugins/podtopologyspread.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple

@@ -8,8 +8,6 @@ Source: kubernetes 1.35,
 staging/src/k8s.io/component-helpers/scheduling/corev1/nodeaffinity/nodeaffinity.go, helpers.go.
 """
 
-from __future__ import annotations
-
 import numpy as np
 
 from k8sedu.kube.api import selectors

@@ -7,8 +7,6 @@ of every zone, and so on.
 Source: kubernetes, pkg/scheduler/backend/cache/node_tree.go.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.zones import zone_key
 

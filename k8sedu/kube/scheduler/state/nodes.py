@@ -19,8 +19,6 @@ whole columns, which is fast even with five thousand nodes.
 Source: none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ Source: kubernetes 1.35, staging/src/k8s.io/kube-scheduler/framework/types.go (H
 pkg/scheduler/backend/cache/cache.go (imageStates), pkg/scheduler/framework/types.go (PVCRefCounts).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -12,8 +12,6 @@ pkg/scheduler/util/pod_resources.go, staging/src/k8s.io/component-helpers/resour
 (PodRequests).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple

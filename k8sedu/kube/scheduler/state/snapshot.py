@@ -3,8 +3,6 @@
 Source: kubernetes 1.35, pkg/scheduler/backend/cache/snapshot.go, cache.go (UpdateSnapshot).
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.scheduler.state.table import NodeTable
 
 

@@ -12,8 +12,6 @@ Source: kubernetes 1.35, pkg/scheduler/framework/types.go (NodeInfo),
 pkg/scheduler/backend/cache/{cache,snapshot}.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager
 from typing import Any

@@ -9,8 +9,6 @@ getNamespacesFromPodAffinityTerm), pkg/registry/core/pod/strategy.go (matchLabel
 the selector when a Pod is created).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import NamedTuple

@@ -8,8 +8,6 @@ Source: kubernetes 1.35, plugins/volumebinding/{binder,volume_binding}.go,
 staging/src/k8s.io/component-helpers/storage/volume/helpers.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -12,8 +12,6 @@
   the queues in which each Pod waited
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach

@@ -5,8 +5,6 @@ Each node has a row. The bars of one profile point left, and the bars of the oth
 many nodes the shares are sorted and drawn as curves: a flat curve is even, a steep one is packed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from statistics import median
 

@@ -7,8 +7,6 @@ machine runs the same jobs in both.
 Left out: the queues, the clocks and Borg's replicas, which `play` shows for each run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial

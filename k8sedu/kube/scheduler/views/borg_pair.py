@@ -4,8 +4,6 @@ Both get the same machines, and a task has the same color in both. It goes by th
 job, because the tasks of a job are interchangeable.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple

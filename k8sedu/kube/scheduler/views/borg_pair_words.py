@@ -4,8 +4,6 @@ A machine is *disputed* if only one of the schedulers finds it feasible. `pair.u
 machines that ran different jobs in the two runs even before this decision.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from k8sedu.borg.cluster_state.bands import may_preempt

@@ -5,10 +5,8 @@ The film is made from an explanation, which has the results of all plugins for a
 pictures show only the results that affect the decision; the details of a node also show the others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.views import cycle_words as words
@@ -28,7 +26,7 @@ from k8sedu.workload.views.decision import board
 from k8sedu.workload.views.decision.film import jumps
 from k8sedu.workload.views.decision.runs import remove_bold
 
-BoardMoment: TypeAlias = board.Moment
+type BoardMoment = board.Moment
 """A moment of a cycle with its board."""
 
 STEP_US = 1_000_000

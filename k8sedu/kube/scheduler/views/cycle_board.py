@@ -4,8 +4,6 @@ A `Board` is everything in one picture: the queue, a `Row` for each node, and a 
 A `Moment` says how far the cycle has come, and its board reveals the results up to that point.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """The captions for the moments of a cycle. Messages of the scheduler are quoted unchanged."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

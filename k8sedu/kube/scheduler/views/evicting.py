@@ -11,8 +11,6 @@ plugins/defaultpreemption/default_preemption.go.
 Left out: more than sixty nodes. If there are more, the candidates come first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Literal
 

@@ -5,8 +5,6 @@ by one. Each try is a *reprieve*, and the Pods that no longer fit are the victim
 nodes are then compared in *rounds*, one criterion each; `left` has the nodes that survive a round.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The captions for the pictures of a preemption."""
 
-from __future__ import annotations
-
 from k8sedu.kube.scheduler.preemption.candidates import CRITERIA, Round
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
 from k8sedu.kube.scheduler.views.cycle_words import describe_victim_search, join_names

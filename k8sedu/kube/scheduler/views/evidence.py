@@ -7,8 +7,6 @@ The scheduler's message names no count, taint or Pod, so these are read from the
 picture. If they contradict the verdict, as when the cache lags, only the message is shown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from functools import cached_property
 

@@ -3,8 +3,6 @@
 Each has several wordings. The shorter ones group its entries, but drop none.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 

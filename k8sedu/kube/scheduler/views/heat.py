@@ -5,10 +5,8 @@ The color of a cell shows the normalized score from 0 to 100, regardless of the 
 So you can compare raw counts, where fewer is better, with weighted scores.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 import pandas as pd
 from matplotlib.axes import Axes
@@ -25,7 +23,7 @@ from k8sedu.stage.plots.plain_text import keep_text_plain
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.theme import Theme, colour
 
-Values: TypeAlias = Literal["raw", "normalized", "weighted"]
+type Values = Literal["raw", "normalized", "weighted"]
 
 VALUE_TITLES = {
     "raw": Words("raw scores", "原始得分"),

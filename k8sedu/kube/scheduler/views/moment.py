@@ -1,7 +1,5 @@
 """The progress of a scheduling cycle, which a picture needs in addition to the explanation."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

@@ -1,7 +1,5 @@
 """The nodes of kube-scheduler's picture in one column, for a view that has other things to show."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from k8sedu.kube.scheduler.views.picture import layout

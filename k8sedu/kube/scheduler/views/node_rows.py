@@ -8,8 +8,6 @@ Borg shares these pictures, so a Pod is a `Task`, with its priority as `tag` and
 "swap" for a candidate for preemption, and "flag" for the nominated node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import Any

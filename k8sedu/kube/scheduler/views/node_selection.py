@@ -4,8 +4,6 @@ Even with 5,000 nodes only a few cases differ: the best scores, and one case for
 rejection. The nodes for these cases are drawn in the order of the cluster; the others are counted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Names from the releases that drew nodes as Borg's rows. Only older programs use them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The chart of placements over time, with the reasons of kube-scheduler."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from matplotlib.axes import Axes

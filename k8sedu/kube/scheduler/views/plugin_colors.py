@@ -6,8 +6,6 @@ Captions show the full message of the scheduler, in English in both languages, b
 translated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

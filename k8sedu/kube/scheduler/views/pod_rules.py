@@ -1,7 +1,5 @@
 """A Pod's scheduling rules in a few words, and the labels of nodes that they test."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from k8sedu.kube.api.matching.node_affinity import required_terms

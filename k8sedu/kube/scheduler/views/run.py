@@ -8,8 +8,6 @@ frame's `more` has the parts that only Kubernetes has, such as Pods and the sche
 Left out: the plugins one by one; `cycle` shows them for a single Pod.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial

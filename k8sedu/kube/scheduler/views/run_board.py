@@ -8,8 +8,6 @@ A run describes its workload as Borg does: a Pod has a *key* (`default/web-0`) a
 its rules in words. A frame's `more` has the parts that only Kubernetes has.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, lru_cache, partial

@@ -4,8 +4,6 @@ The scheduler decides when it takes the Pod from the queue, but the run records 
 the outcome. So the verdicts are shown at the earlier step, before any victim is chosen.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Sequence
 from functools import cached_property, partial
 

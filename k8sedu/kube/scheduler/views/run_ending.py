@@ -1,7 +1,5 @@
 """The last moment of a run. Its caption says what the nodes alone would leave unexplained."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.scheduler.frames import KubeParts, frame_of

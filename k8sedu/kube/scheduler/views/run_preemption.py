@@ -1,7 +1,5 @@
 """Why a preemption in a run chose its node, or found none. Runs up to 0.6.0 do not record it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.scheduler.frames import frame_of

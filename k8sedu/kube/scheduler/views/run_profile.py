@@ -4,8 +4,6 @@ A sentence is about a difference from the release's default profile, since that 
 changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
 from typing import Any

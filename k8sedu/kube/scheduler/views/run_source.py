@@ -1,7 +1,5 @@
 """What pictures need from the inputs of a run. Runs of early releases have not stored them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property

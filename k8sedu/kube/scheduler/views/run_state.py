@@ -3,8 +3,6 @@
 The lab, the end of an animation and `explain` share them, so that each has one condition.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.api.zones import zone_key

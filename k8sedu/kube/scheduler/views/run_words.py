@@ -5,8 +5,6 @@ A clause about anything but the step itself is checked against the step's frame,
 frames gets shorter captions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.kube.scheduler.frames import KubeParts, frame_of

@@ -8,8 +8,6 @@ Left out: which domains count for a given Pod. Node affinity and taints may excl
 picture shows all.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 

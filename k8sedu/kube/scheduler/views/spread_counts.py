@@ -1,7 +1,5 @@
 """Ask PodTopologySpread what it counts on the nodes of a picture."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -8,8 +8,6 @@ pale: the Pod is not tried until an event may help it. Green means that the Pod 
 Source: kubernetes 1.35, pkg/scheduler/backend/queue.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ Preemption compares its candidates in *rounds*, one criterion each. The lowest c
 cost of "latest_start" is the negated start time. A round's `left` has the nodes that survive it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

@@ -10,8 +10,6 @@ pkg/handler/enqueue_owner.go.
 Left out: several calls at the same time for different objects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from types import FunctionType

@@ -5,8 +5,6 @@ saw: a cache without the Pod that it had just created. So the step of a call als
 objects the function has read, and which newer versions existed at that moment.
 """
 
-from __future__ import annotations
-
 import linecache
 import math
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The API for a function whose lines are counted; the lines of the API itself do not count."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from typing import Any

@@ -4,8 +4,6 @@ It can be stopped and started, by lines such as `stop shop-controller until 20s`
 the global variables of its function have their initial values, and its caches are filled again.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.api.kinds import UnknownKindError
 from k8sedu.kube.controllers.custom.controller import Controller
 from k8sedu.kube.sim.component import Listener

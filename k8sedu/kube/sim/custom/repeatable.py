@@ -8,8 +8,6 @@ to a generator with a seed.
 Left out: imports inside the function, and modules that the function's own file imports.
 """
 
-from __future__ import annotations
-
 import base64
 import datetime as dt
 import random

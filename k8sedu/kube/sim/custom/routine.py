@@ -11,8 +11,6 @@ has neither. There, a function that waits continues the run itself: what happens
 inside its call. If a second function pauses there, it must end before the first one can continue.
 """
 
-from __future__ import annotations
-
 import sys
 import threading
 from collections.abc import Callable

@@ -8,8 +8,6 @@ Deployment gets its Pods, and a claim its volume, but a run without them does no
 Left out: etcd, kube-proxy, metrics, and the events of the controllers of Kubernetes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from random import Random

@@ -9,8 +9,6 @@ Left out: Pods that fail or that fit on no node, and the status of a container t
 has been stopped.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from functools import cached_property, lru_cache

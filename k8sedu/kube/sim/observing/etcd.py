@@ -4,8 +4,6 @@ The observer applies each committed entry to a store of its own. That store has 
 revisions as the cluster's, but nodes and pages that are small enough to draw.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from contextlib import suppress

@@ -6,8 +6,6 @@ known image, or from a "guess". A *refusal* is a warning with which the kubelet 
 container.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Measure the memory of each Pod at regular intervals."""
 
-from __future__ import annotations
-
 from k8sedu.kube.sim.cluster import Cluster
 from k8sedu.kube.sim.metrics_server import readings
 from k8sedu.kube.sim.observer import Observer

@@ -4,8 +4,6 @@ A trace has neither etcd's log nor the scheduler's scores, because storing them 
 every run. But a run is deterministic, so a picture can repeat it and look more closely.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress

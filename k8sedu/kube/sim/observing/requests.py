@@ -1,7 +1,5 @@
 """Observe every request to a cluster's Services. The trace only has their numbers."""
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.apiserver.object_history import Version
 from k8sedu.kube.proxy.service_states import Request

@@ -1,7 +1,5 @@
 """Observe where all Pods of a cluster go. `scheduling` looks more closely at a single Pod."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Observe the scheduler's decisions, and explain each while the scheduler's cache is the same."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.objects import Pod

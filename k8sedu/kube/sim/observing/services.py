@@ -1,7 +1,5 @@
 """Observes the Services of a cluster: their objects, the rules of each node, and the requests."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Mapping
 from copy import copy

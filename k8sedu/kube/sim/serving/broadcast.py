@@ -9,8 +9,6 @@ wait.
 Source: kubernetes, staging/src/k8s.io/apiserver/pkg/storage/cacher/cacher.go (dispatchEvents).
 """
 
-from __future__ import annotations
-
 import socket
 import threading
 import time

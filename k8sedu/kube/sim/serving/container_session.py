@@ -7,8 +7,6 @@ as in `kubectl run -it`, you can type into it, and the container terminates when
 Left out: the input of a container's own program, unless it is a shell.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 from base64 import b64encode

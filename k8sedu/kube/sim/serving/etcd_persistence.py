@@ -10,8 +10,6 @@ Left out: the run itself. A restarted cluster begins a new trace from the stored
 power failure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

@@ -8,8 +8,6 @@ Source: Kubernetes documentation, "PKI certificates and requirements"; etcd, "Tr
 model".
 """
 
-from __future__ import annotations
-
 import sys
 import tempfile
 from collections.abc import Iterator

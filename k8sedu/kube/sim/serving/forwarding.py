@@ -7,8 +7,6 @@ Source: RFC 9112.
 Left out: chunked bodies, and bytes that are not text.
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.kube.api.objects import Pod

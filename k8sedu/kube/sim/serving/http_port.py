@@ -7,8 +7,6 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/endpoints.
 Left out: compression.
 """
 
-from __future__ import annotations
-
 import hmac
 import socket
 import threading

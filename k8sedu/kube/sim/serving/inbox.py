@@ -1,20 +1,16 @@
 """The messages from a client that arrive while a command is still printing."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator
 from queue import SimpleQueue
-from typing import Generic, TypeVar
 
 from k8sedu.errors import K8sEduError
 
-Message = TypeVar("Message")
 INTERRUPT = b"\x03"
 """The byte that a terminal sends for Ctrl-C."""
 
 
-class Inbox(Generic[Message]):
+class Inbox[Message]:
     r"""Reads messages in a thread of its own, so that Ctrl-C can interrupt a command.
 
     >>> inbox = Inbox(iter([b"a", b"\x03"]), typed=lambda message: message)
@@ -40,7 +36,7 @@ class Inbox(Generic[Message]):
                 self._queue.put(message)
                 if INTERRUPT in self._extract_keystrokes(message):
                     self._is_interrupted.set()
-        except (OSError, K8sEduError, ValueError):  # the client has disconnected
+        except OSError, K8sEduError, ValueError:  # the client has disconnected
             pass
         self.is_closed = True
         self._queue.put(None)

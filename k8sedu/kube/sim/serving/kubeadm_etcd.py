@@ -7,8 +7,6 @@ Source: Kubernetes documentation, "PKI certificates and requirements".
 Left out: the peer certificates, and most of the static Pod's manifest.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

@@ -8,8 +8,6 @@ A Pod may answer to any name, so programs such as curl can send any Host. Browse
 every port of k8sedu, a foreign web page is refused.
 """
 
-from __future__ import annotations
-
 import re
 import socket
 import threading

@@ -7,8 +7,6 @@ Source: Kubernetes documentation, "Accessing the Kubernetes API from a Pod".
 Left out: watches.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.kube.api.errors import ApiError

@@ -11,8 +11,6 @@ pkg/registry/core/{pod,service}.
 Left out: TLS, and the proxy of nodes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

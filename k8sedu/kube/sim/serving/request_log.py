@@ -6,8 +6,6 @@ before a request is stored.
 Source: CWE-150; CWE-532.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 from urllib.parse import unquote

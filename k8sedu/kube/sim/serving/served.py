@@ -15,8 +15,6 @@ server rejects requests without the token. kubectl sends tokens only over TLS; f
 TLS, the token can also be the first part of every path.
 """
 
-from __future__ import annotations
-
 import logging
 import secrets
 import shlex

@@ -7,15 +7,12 @@ of each minute, so that a computer can still play the film of a whole day.
 The files have no names and disappear with the process.
 """
 
-from __future__ import annotations
-
 import pickle
 import tempfile
 import weakref
 import zlib
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Generic, TypeVar
 
 from k8sedu.kube.sim.connection import UNKNOWN_CAUSE
 from k8sedu.trace import Frozen, Step
@@ -30,10 +27,8 @@ BULKY_LINES = ("command", "request")
 MOVED = LineRecord(0, "", "", Frozen(), (), 0, ((0, Outcome(UNKNOWN)),))
 """Takes the place of a record that is on the disk."""
 
-ValueT = TypeVar("ValueT")
 
-
-class DiskList(Generic[ValueT]):
+class DiskList[ValueT]:
     """A list on the disk that can only grow or be cleared.
 
     >>> numbers = DiskList()

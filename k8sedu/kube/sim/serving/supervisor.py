@@ -10,8 +10,6 @@ Source: Kubernetes documentation, "Pod Lifecycle" (the back-off doubles from one
 up to five minutes, and is reset after ten minutes without a crash).
 """
 
-from __future__ import annotations
-
 import re
 import traceback
 from collections.abc import Callable

@@ -10,8 +10,6 @@ client-go/tools/{remotecommand,portforward}; KEP-4006.
 Left out: resizing terminals.
 """
 
-from __future__ import annotations
-
 import socket
 import threading
 from collections.abc import Callable, Iterator, Mapping

@@ -6,8 +6,6 @@ hour. Older steps and lines of the session move to the disk.
 Source: kubernetes, cmd/kube-apiserver (--etcd-compaction-interval, --event-ttl).
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from k8sedu.host.gc_pauses import free_memory

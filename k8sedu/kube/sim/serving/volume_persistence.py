@@ -9,8 +9,6 @@ learns of the change, so it survives `kill -9`. A PersistentVolume is stored und
 under the name of its claim, so a later claim with the same name never finds these files.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from hashlib import sha256
@@ -146,7 +144,7 @@ class PersistentVolumes:
             times = {name: int(time_ms) + shift_ms for name, time_ms in stored["times"].items()}
             owner_ids = {name: (int(user), int(group)) for name, (user, group) in owners.items()}
             return volume, Contents(files, modes, times, owner_ids)
-        except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
+        except ValueError, LookupError, TypeError, AttributeError, RecursionError:
             raise VolumeFileError(
                 f"{path} is damaged, expected the files of a volume; restore it from a backup, or"
                 " delete it to start with an empty volume"
@@ -158,5 +156,5 @@ class PersistentVolumes:
         """
         try:
             return shift_text_times(shift_text_times(text, clock_ms), -self.clock_ms)
-        except (ValueError, OverflowError):  # it only looked like a date
+        except ValueError, OverflowError:  # it only looked like a date
             return text

@@ -1,7 +1,5 @@
 """The ServiceAccount that a run assumes for a Pod, in the words of the picture and of `explain`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.language import Words, join_with_and, say

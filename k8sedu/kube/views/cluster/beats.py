@@ -1,7 +1,5 @@
 """What a step of a cluster does, and one caption for several steps that do the same."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.customers.records import REPORT

@@ -1,7 +1,5 @@
 """The disruption budget that holds a drain back, in the words of the picture and of `explain`."""
 
-from __future__ import annotations
-
 from k8sedu.kube.api.selectors import Requirement, Selector
 from k8sedu.kube.views.cluster.names import label_object
 from k8sedu.language import Words, plural, say

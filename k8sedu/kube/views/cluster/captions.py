@@ -8,10 +8,8 @@ captions only say which component does what.
 empty if it does not exist then, or if the run has no frames.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import SupportsIndex, TypeAlias
+from typing import SupportsIndex
 
 from k8sedu.kube.customers.records import REPORT
 from k8sedu.kube.customers.views.captions import describe_report
@@ -55,7 +53,7 @@ from k8sedu.kube.views.script_steps import (
 from k8sedu.language import Words, inflect, plural, sentences
 from k8sedu.trace import Frozen, Step, Trace
 
-CaptionFunction: TypeAlias = Callable[[Trace, Step], Words]
+type CaptionFunction = Callable[[Trace, Step], Words]
 
 
 def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:

@@ -1,7 +1,5 @@
 """Why a step of a cluster has happened, or why a Pod exists, as a chain of sentences."""
 
-from __future__ import annotations
-
 from typing import NamedTuple, SupportsIndex
 
 from k8sedu.kube.views.cluster.beats import kind_of

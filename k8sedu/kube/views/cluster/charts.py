@@ -7,8 +7,6 @@ drawn in full color, and all others are pale.
 Left out: averages over several runs. A chart shows a single run.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import NamedTuple
 

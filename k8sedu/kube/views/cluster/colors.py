@@ -1,7 +1,5 @@
 """The colors of a run's versions, which its picture and its charts share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -11,8 +11,6 @@ A "call" step, and each later "read" step of that call, has two lists in its det
 `because` is the index of the step's cause. An unknown index is -1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.views.cluster.names import (

@@ -2,8 +2,6 @@
 detected yet. A clause about other components is there only if the frame shows that it is true.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from k8sedu.kube.sim.invariants import INVARIANTS

@@ -4,13 +4,11 @@ Left out: status updates that change nothing in the picture, and lease renewals.
 and `proxy.views` show single components in detail.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from dataclasses import replace
 from functools import partial
 from operator import attrgetter
-from typing import Literal, SupportsIndex, TypeAlias
+from typing import Literal, SupportsIndex
 
 from k8sedu.errors import choices
 from k8sedu.kube.api.kinds import KINDS_BY_ALIAS
@@ -32,7 +30,7 @@ from k8sedu.stage.signatures import PageTheme, animation
 from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.trace.view_options import takes
 
-Shows: TypeAlias = Literal["all", "pods"]
+type Shows = Literal["all", "pods"]
 """Whether a film always has the control plane, or only if the run involves it."""
 
 

@@ -1,7 +1,5 @@
 """Read the kubelets' findings (`kube.sim.finding_record`) from the frames of a cluster's run."""
 
-from __future__ import annotations
-
 from k8sedu.trace import Frozen
 
 

@@ -2,8 +2,6 @@
 five are enough to tell Pods apart.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from functools import lru_cache

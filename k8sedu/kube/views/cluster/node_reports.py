@@ -1,7 +1,5 @@
 """The captions of writes to a Node: its registration, its conditions, its taints and a cordon."""
 
-from __future__ import annotations
-
 from k8sedu.kube.views.cluster.names import (
     before_and_after,
     caption_with_actor,

@@ -5,8 +5,6 @@ deletion.
 STATUS column of `kubectl get pods`. Its states `before` and `after` are empty if no frame has it.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.kubelet.active_deadline import EXCEEDED
 from k8sedu.kube.kubelet.messages import NODE_HAD_CONDITION, NODE_IS_LOW, is_over_limit
 from k8sedu.kube.kubelet.views.endings import list_stop_troubles

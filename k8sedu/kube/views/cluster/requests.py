@@ -2,8 +2,6 @@
 rules that route them.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.customers.records import has_customers
 from k8sedu.kube.views.cluster.names import caption_with_actor, label_object
 from k8sedu.language import Words, plural, say

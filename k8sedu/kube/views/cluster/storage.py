@@ -1,7 +1,5 @@
 """The captions of StatefulSets and their disks."""
 
-from __future__ import annotations
-
 from k8sedu.kube.views.cluster.names import (
     before_and_after,
     caption_with_actor,

@@ -3,8 +3,6 @@
 A summary is a wording of its own. A part of the caption might say something else.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.customers.records import REPORT
 from k8sedu.kube.customers.views.captions import summarize_report
 from k8sedu.kube.views.cluster.names import (

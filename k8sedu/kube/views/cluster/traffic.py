@@ -2,8 +2,6 @@
 or halves, and when requests are lost.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from heapq import merge

@@ -2,8 +2,6 @@
 work is done, and how the Job finishes.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.views.cluster.names import (
     before_and_after,
     caption_with_actor,

@@ -5,8 +5,6 @@ after a timer it can be unrelated. So a step counts as a cause only if it has ch
 the component acts on: the spec of an owner, the number of its Pods, or the health of a node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from k8sedu.kube.apiserver.admission_plugins.pods import DEFAULT_TOLERATION_S

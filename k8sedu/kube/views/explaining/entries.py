@@ -1,7 +1,5 @@
 """The sentences of an explanation: the captions of steps, Kubernetes' own events, and lines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.kube.apiserver.admission_plugins.pods import DEFAULT_TOLERATION_S

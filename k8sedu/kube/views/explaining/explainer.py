@@ -1,7 +1,5 @@
 """Find the thing that a name stands for, and complete its explanation with a picture."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial

@@ -4,8 +4,6 @@ The facts are the `Losses` of `kube.sim.clients`. A run that was saved without t
 first loss of each outage.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Why a node is NotReady, cordoned or tainted, and why a component does not work."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.controllers.registry import CONTROLLERS

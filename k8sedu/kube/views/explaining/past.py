@@ -4,8 +4,6 @@ An object has the name that steps use, such as `Pod/default/web-0` or `Node/node
 list of its writes since its creation, because a StatefulSet gives a new Pod the name of an old one.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection
 from functools import cached_property

@@ -3,8 +3,6 @@
 What happens inside a Pod comes from its kubelet's findings, in the words of the Pod's own picture.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from math import inf
 

@@ -1,7 +1,5 @@
 """Why a Service has no endpoints, or has lost requests."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from k8sedu.kube.customers.records import REPORT, has_arrivals

@@ -1,7 +1,5 @@
 """Why a workload has its Pods, or lacks some. The Pod in most trouble stands for the others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.apiserver.admission_plugins.pods import describe_missing_account

@@ -5,8 +5,6 @@ Each assumption has a short key, such as "nodes". An obstacle lists the keys tha
 cluster. `forms` are the English and Chinese templates of a sentence.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.api.dumps import NEEDED, is_exported

@@ -5,8 +5,6 @@ the right edge. A card's key, such as "reasons/1", begins with the part of the p
 belongs to: "fields" (an object), "reasons" (why a step happens) or "verdict" (the evidence).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby

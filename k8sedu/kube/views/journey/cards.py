@@ -3,8 +3,6 @@
 A station is a component on the Pod's way. A `Version` is an object after one write to etcd.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from pathlib import PurePath

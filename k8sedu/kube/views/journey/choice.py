@@ -4,8 +4,6 @@ The worst is the one with the most severe obstacle, which the user most needs to
 and workloads are `History` lists here: `[0]` is an object's first write, and `[-1]` its last.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@ Step n shows station n at work. The step after the last passed station shows the
 such as "stations" or "writes" names the part of the picture that a row or a fact describes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.apiserver.object_history import Version

@@ -5,12 +5,10 @@ obstacle stops it at one of them. The field to blame is a `Culprit`, and the lin
 manifest that show this field are the evidence. A `History` lists the writes of one object.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any, Literal, NamedTuple, Protocol, TypeAlias
+from typing import Any, Literal, NamedTuple, Protocol
 
 from k8sedu.kube.api.errors import Culprit, Missing, Problem
 from k8sedu.kube.api.manifest import Found
@@ -31,7 +29,7 @@ from k8sedu.kube.views.journey.manifests import Excerpt, Manifests
 from k8sedu.language import Words, say, sentences
 from k8sedu.trace import Trace
 
-Outcome: TypeAlias = Literal["works", "fails", "likely fails", "unfinished"]
+type Outcome = Literal["works", "fails", "likely fails", "unfinished"]
 SHORT_NAME = 12
 """A name of up to this many characters is never shortened."""
 

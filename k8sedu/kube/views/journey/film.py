@@ -5,8 +5,6 @@ and the script is the run's faults and commands. Each card comes with the name o
 picture that it belongs to: "fields", "reasons" or "verdict".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache, partial

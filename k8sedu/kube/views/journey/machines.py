@@ -3,8 +3,6 @@
 The Pod is drawn as a small rounded box, the chip, in the upper right corner of its node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ A `Found` is one YAML document: `document` is its data as written, `object` the 
 cluster, which includes objects that controllers have created.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 from difflib import get_close_matches

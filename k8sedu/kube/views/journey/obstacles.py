@@ -5,8 +5,6 @@ obstacle's `rests_on` names assumptions: the cluster has only the user's objects
 the nodes that we have invented ("nodes"). The picture has room for two excerpts of evidence.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.errors import ApiError, Culprit

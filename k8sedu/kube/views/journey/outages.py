@@ -1,7 +1,5 @@
 """What has failed around a Pod by the end of its run, and thereby outdates or holds up a step."""
 
-from __future__ import annotations
-
 from k8sedu.kube.scheduler.explain.observed_attempt import ObservedAttempt
 from k8sedu.kube.views.journey.facts import Facts
 from k8sedu.language import Words, inflect, join_with_and, say, sentences

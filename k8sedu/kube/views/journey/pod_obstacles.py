@@ -10,8 +10,6 @@ An obstacle's `rests_on` has keys from `assumptions.py`:
 - "registry": an image is the well-known one of its name; "empty": no node has pulled it yet.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any

@@ -4,8 +4,6 @@ Either the object is invalid, or the control plane is down. A `Found` is a docum
 files, and a `FailedChange` is a request that kubectl has sent in vain.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from http import HTTPStatus

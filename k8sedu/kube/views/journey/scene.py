@@ -8,11 +8,9 @@ Step n shows station n at work, and step `route.passed` shows the verdict with i
 assumptions). A box's center is (`middle`, `level`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.kube.apiserver.object_history import Version, is_ready
 from k8sedu.kube.views.journey.card_shapes import (
@@ -72,7 +70,7 @@ PICTURES = {
     "client": "routing",
 }
 """The first word of a station → the view that opens from it."""
-Cards: TypeAlias = tuple[tuple[str, Card], ...]
+type Cards = tuple[tuple[str, Card], ...]
 """Each card has the name of its part."""
 
 

@@ -5,8 +5,6 @@
 in `rests_on` are keys from `assumptions.py`.
 """
 
-from __future__ import annotations
-
 from difflib import get_close_matches
 
 from k8sedu.kube.api.culprits import list_containers

@@ -4,8 +4,6 @@
 history is a list of `Version`s, each of which is the object after one write.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 from typing import Any, NamedTuple

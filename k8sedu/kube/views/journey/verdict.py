@@ -1,7 +1,5 @@
 """The verdict on a Pod: one value for the picture, the terminal, JSON and Python."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """What each revision of an object means, in the words that the pictures of etcd use for it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

@@ -4,8 +4,6 @@ The scheduler says only "didn't match Pod's node affinity/selector". To repair a
 the label, the taint, the port or the claim.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -5,8 +5,6 @@ A `Moment` is one step of the animation, and its board has the queue and a row f
 attempt's `repeats` counts consecutive tries with the same result; it is 0 for a Pod never tried.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """An animation whose page, slides and phone all show the same chosen steps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -10,8 +10,6 @@ the time of one leader (or a gap without any), and a milestone is one revision o
 Left out: writes that wait for a leader, because the model's API server gives up at once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache, partial
 

@@ -4,8 +4,6 @@ Left out: steps for the writes to other keys, which are only counted, and the co
 each write.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable
 from functools import cache, partial

@@ -3,8 +3,6 @@
 If a Pod is Pending, the nodes also show why they rejected it at its last attempt.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from typing import cast

@@ -3,8 +3,6 @@
 The outcomes mean the same as in a run of kube-scheduler (`k8sedu.workload.placements`).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass

@@ -1,9 +1,7 @@
 """A cluster's placements and scores, with the columns of a run of kube-scheduler."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any
 
 from k8sedu.kube.scheduler.explain.cluster_schedule import ScoredAttempt
 from k8sedu.kube.scheduler.state.pods import amounts_of
@@ -20,7 +18,7 @@ from k8sedu.workload.views.placement_data import (
 if TYPE_CHECKING:
     from pandas import DataFrame
 
-Table: TypeAlias = "DataFrame"
+type Table = "DataFrame"
 
 
 def tabulate_placements(

@@ -13,8 +13,6 @@ Source: thesis §9 (ongardie/dissertation, leaderelection/); ongardie/availsim s
 Left out: SimPy. Five timers and a heap need no processes, and a plain loop is three times as fast.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Callable, Mapping
 from random import Random

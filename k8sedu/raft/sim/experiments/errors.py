@@ -1,7 +1,5 @@
 """The errors of experiments."""
 
-from __future__ import annotations
-
 from k8sedu.errors import K8sEduError
 from k8sedu.limits import TRIALS
 

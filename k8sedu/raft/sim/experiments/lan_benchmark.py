@@ -19,8 +19,6 @@ Left out: CPU time, and the time a candidate takes to write its own vote (it ove
 requests).
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from random import Random
@@ -137,7 +135,7 @@ def parse_range(name: str) -> tuple[int, int]:
     parts = name.split("-")
     try:
         low_us, high_us = (round(float(part) * 1000) for part in parts)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         low_us = 0
         high_us = -1
     # The heartbeat interval is half of the shortest timeout, and must be at least one tick.

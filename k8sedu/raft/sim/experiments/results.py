@@ -7,8 +7,6 @@ trials were stopped. The table shows the paper's median and mean beside ours, if
 Left out: the individual times; in Python, see `Curve.times_ms`.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 

@@ -11,8 +11,6 @@ Left out: retries after a worker is lost; Dask does that itself, and a broken pr
 error.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any, NamedTuple, Protocol

@@ -14,8 +14,6 @@ Kronecker and Weyl; Cranley and Patterson (1976) for the shift.
 Left out: Sobol sequences, which are better in many dimensions but longer than three lines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from random import Random
 

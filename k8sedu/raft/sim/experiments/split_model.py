@@ -16,8 +16,6 @@ Source: thesis §9.1-§9.3 (leaderelection/nosplit.tex, splitrate.tex, splittota
 Left out: logs that differ.
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from typing import Any, NamedTuple

@@ -22,8 +22,6 @@ sim.rs (stable_leader_start_time).
 Left out: acknowledgments, which matter only for replication, unless they contain a higher term.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from random import Random
 

@@ -8,8 +8,6 @@ A *race* is one candidate's attempt to win one term. The *news* is the last even
 The *silence* lasts from the loss of a leader to the next candidacy.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.language import Words, say

@@ -9,8 +9,6 @@ a box across it. The *lanes* are the timeline, one lane per server. A `Form` is 
 a slide or a phone.
 """
 
-from __future__ import annotations
-
 import math
 from functools import lru_cache
 from typing import NamedTuple
@@ -137,7 +135,7 @@ class Ring(NamedTuple):
         places = _place_on_ellipse(names, box, radius, label_position)
         # Equal angles give unequal distances on an ellipse, so the discs may have to shrink.
         centers = list(places.values())
-        min_distance = min(map(math.dist, centers, centers[1:]), default=math.inf)
+        min_distance = min(map(math.dist, centers, centers[1:], strict=False), default=math.inf)
         radius = max(min(radius, min_distance / 2 - TIMER_GAP - 2), MIN_RADIUS)
         size = _letter_size(name_labels, radius, round(radius * LETTER_SIZE_PER_RADIUS))
         return cls(box, places, round(radius, 1), label_position, size, name_labels)

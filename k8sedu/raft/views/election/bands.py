@@ -2,8 +2,6 @@
 and the buttons that jump to them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from k8sedu.language import Words, say

@@ -2,8 +2,6 @@
 the remaining ones share the last figure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.language import Words, plural, say

@@ -9,8 +9,6 @@ A `Course` is what happens in a window of time, and `grid` is the geometry of it
 *curtain* hides what lies ahead of the playhead. A gray *beam* connects the vote to its close-up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """How far a lab plays after an action: up to the step that shows what has come of it."""
 
-from __future__ import annotations
-
 from k8sedu.raft.views.election.account import HEARTBEATS, LEADER_CONTACT_KINDS
 from k8sedu.raft.views.election.windows import longest_timeout_us
 from k8sedu.trace import Step, Trace

@@ -7,8 +7,6 @@ A last argument such as "votes terms" names the parts of the picture that a `Fac
 belongs to. If one of those parts is hidden, it is left out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The details panel of a server, message or log entry: rows with a label and a value."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any
 

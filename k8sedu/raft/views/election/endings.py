@@ -1,7 +1,5 @@
 """How an election or a whole run has ended, and why."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.language import Words, inflect, join_with_and, say

@@ -4,8 +4,6 @@ The arrival of a vote request, the adoption of its term and the granted vote are
 trace, but one event in the film.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from operator import attrgetter
 from typing import NamedTuple, cast

@@ -1,7 +1,5 @@
 """What a system that is built on Raft, such as etcd, adds to Raft's picture."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ A *beat* is one step of the film, and its `Account` summarizes the run so far. A
 range of time that the timeline shows at once. A `Form` is the medium: a page, a slide or a phone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache, cached_property

@@ -3,8 +3,6 @@
 Source: raft.pdf Figure 12, in which a snapshot has its last index, its last term and its values.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

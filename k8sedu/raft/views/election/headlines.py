@@ -4,8 +4,6 @@ A state that needs attention, such as two leaders or no quorum, comes first. Oth
 is the latest news, which is worded so that it stays true until the next.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from operator import itemgetter
 from typing import NamedTuple

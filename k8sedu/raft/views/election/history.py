@@ -1,7 +1,5 @@
 """The timeline of Raft's picture in words: what the playhead has uncovered, and nothing later."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby

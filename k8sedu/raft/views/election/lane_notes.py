@@ -6,8 +6,6 @@ have a halo, so that no line runs through their letters.
 A label has several `wordings` and `spots`, each in order of preference; it is left out if none fit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise

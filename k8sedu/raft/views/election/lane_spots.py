@@ -1,7 +1,5 @@
 """Where a label on the lanes may go. Each function lists the spots to try, the best one first."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.raft.frames import frame_of

@@ -11,8 +11,6 @@ across a partition, and arrows that would lie on each other. A sequence diagram,
 without the ring, leaves out only the messages to a server that is down.
 """
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator

@@ -7,8 +7,6 @@ a candidate, or the copies of the newest value.
 The *story* is the list of key steps (`Point`), and a *beat* is any step of the full film.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -7,8 +7,6 @@ In a `Moment`, `old` and `node` are the acting server before and after the step,
 whole group, and `past.off` has the rules of Raft that are switched off. A *row* is a log entry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ The lanes of a window show all of its time, so the film is redrawn from the wind
 action happens. Everything before that window keeps its frames.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator
 from dataclasses import replace

@@ -8,8 +8,6 @@ A `row` is an entry as a frame stores it: (term, index, kind, data). `values` ma
 the run to its short label, and `values.width` is the width of the widest label.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 from itertools import groupby

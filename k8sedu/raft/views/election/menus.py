@@ -3,8 +3,6 @@
 This module contains only names and labels; the lab implements the actions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -8,8 +8,6 @@ phone.
 Left out: timers, logs and terms, which the film of `play` shows.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple

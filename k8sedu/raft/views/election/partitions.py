@@ -8,8 +8,6 @@ A *wall* is a dashed line from the inside of the ring outward through a *gap*, w
 between two neighbors that are on different sides.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import combinations, groupby, pairwise, permutations, product
 

@@ -6,8 +6,6 @@ A *beat* is one step of the film, and its *place* is its index. The story compar
 the `subject` of points to find repetitions and related steps; neither string is ever displayed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

@@ -6,8 +6,6 @@ winner and of a lost term, so they are collected here, event by event.
 Left out: votes that reach a candidate after it has won or given up. It does not count them.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.raft.frames import GroupFrame, NodeFrame, frame_of

@@ -9,8 +9,6 @@ happens in the window of time that the lanes show, and `grid` is the geometry of
 Left out: the layout of data centers. All servers are on one ring, whatever their network distance.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from typing import Any, NamedTuple, cast

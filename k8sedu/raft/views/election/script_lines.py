@@ -4,8 +4,6 @@ A line that changes nothing, such as the crash of a server that is down, may lea
 trace. But "nothing happened" is often the answer, so the animation says so.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from k8sedu.language import Words, say

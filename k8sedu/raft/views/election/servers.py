@@ -10,8 +10,6 @@ long name. `ring.labels == "inside"` means that the servers stand in a row, as o
 Source: the design of RaftScope (timer arcs), with names, roles and history added.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@ The parts are "servers" (the ring), "votes", "logs" and "timeline" (the lanes). 
 distance from one row to the next. Panels stay 1 unit from the edge, which keeps their border whole.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.raft.frames import frame_of

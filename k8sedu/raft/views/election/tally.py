@@ -5,8 +5,6 @@ A vote fills its slot when the candidate counts it, so the row reaches the quoru
 at which the candidate becomes leader. A large group gets a bar instead of slots.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import NamedTuple

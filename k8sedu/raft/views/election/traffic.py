@@ -5,8 +5,6 @@ network will lose fades out on its way. Messages keep to their right, so that a 
 reply pass each other.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from functools import lru_cache

@@ -6,8 +6,6 @@ window of its own, from just before the last heartbeat to just after the next wi
 on nothing after the first event of the next one, so a fork leaves all earlier windows as they are.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ Each term is begun by a candidate. If that candidate had no leader in the term b
 continues with the candidate that began that term.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.raft.frames import NodeFrame, frame_of

@@ -1,7 +1,5 @@
 """Answer `run.explain` for a Raft run: a server, or a key with the writes that did not reach it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from functools import partial

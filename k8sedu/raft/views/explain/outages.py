@@ -1,7 +1,5 @@
 """The crashes, pauses and cuts that keep one node from hearing another, each with its steps."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Why a server has its role and its term. etcd explains its members in the same way."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import partial
 

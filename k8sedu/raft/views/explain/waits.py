@@ -6,8 +6,6 @@ these records show that it has cost a message, or a large share of the time, and
 could have succeeded without it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import pairwise
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """A step of the sequence diagram in words: a headline, and one sentence."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.language import Words, as_bilingual, join_with_and, plural, say

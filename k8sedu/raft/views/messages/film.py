@@ -1,7 +1,5 @@
 """The animation of a run's messages as a sequence diagram, for a page, a slide and a phone."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

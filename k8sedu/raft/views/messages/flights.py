@@ -9,8 +9,6 @@ Frames from before release 0.8.0 have no `passed`. There, a message that no fram
 from the step that handles it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any, NamedTuple, cast

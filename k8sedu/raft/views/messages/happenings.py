@@ -1,7 +1,5 @@
 """What happens on a lifeline between the messages: faults, new roles, commits, values and logs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ routine if it confirms a read, announces a commit, changes its receiver's role o
 repair. As in the paper, an AppendEntries without entries is a heartbeat, too.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 

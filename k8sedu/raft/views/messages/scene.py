@@ -1,7 +1,5 @@
 """What the beats of a Raft group put on the sheet of a sequence diagram."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from itertools import accumulate

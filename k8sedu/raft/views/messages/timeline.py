@@ -4,8 +4,6 @@ A *beat* is one step: an arrival with all that it causes at its receiver, or som
 lifeline does by itself. The first beat has the state at the start, and the messages then in flight.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field

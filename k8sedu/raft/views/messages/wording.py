@@ -4,8 +4,6 @@ Raft's own messages are the same in etcd. The commands of clients and their answ
 has a subclass of `Wording`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

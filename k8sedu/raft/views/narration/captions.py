@@ -8,8 +8,6 @@ provides the caption.
 Left out: captions that look ahead. They must not reveal what happens next.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from k8sedu.language import Words, say

@@ -4,8 +4,6 @@ dropped.
 In a moment `m`, `m.old` and `m.node` are the acting server's state before and after the step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.language import Words, inflect, join_with_and, plural, say, sentences

@@ -5,8 +5,6 @@ function returns the values to insert. It returns None if the missing rule makes
 this step. In a moment `m`, `m.old` and `m.node` are the actor's state before and after the step.
 """
 
-from __future__ import annotations
-
 from k8sedu.language import Words, join_with_and, say
 from k8sedu.raft.frames import NodeFrame
 from k8sedu.raft.views.moment import (

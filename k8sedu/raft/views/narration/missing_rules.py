@@ -7,8 +7,6 @@ other steps keep their usual caption.
 Left out: rules for progress. Without them, the servers do nothing wrong, but the group may stall.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from k8sedu.language import Words, join_with_commas

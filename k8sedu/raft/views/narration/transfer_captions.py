@@ -1,7 +1,5 @@
 """Captions of leadership transfers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.language import Words, say

@@ -6,8 +6,6 @@ which its values are extracted and inserted into the Chinese sentence.
 Left out: the lemmas of the proof, which only developers see; their message stays in English.
 """
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.language import Words

@@ -3,8 +3,6 @@
 In a moment `m`, `m.old` and `m.node` are the acting server's state before and after the step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.language import Words, say, sentences

@@ -4,8 +4,6 @@ group.
 In a moment `m`, `m.old` and `m.node` are the acting server's state before and after the step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import cast
 

@@ -7,14 +7,12 @@ automatically; only the positions of the labels are set by hand, so that nothing
 Source: raft.pdf Figure 4; thesis §9.6 for the pre-candidate.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import zip_longest
 from pathlib import Path as File
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.host.files import write_whole
 from k8sedu.host.suffixes import suffix_for
@@ -38,10 +36,10 @@ FONT_SIZE = 16.5
 LINE_HEIGHT = 19.0
 _ARROW_HEAD_LENGTH = 12
 
-_Point: TypeAlias = tuple[float, float]
+type _Point = tuple[float, float]
 
 
-Paper: TypeAlias = Literal["auto", "light", "dark"]
+type Paper = Literal["auto", "light", "dark"]
 """`auto` follows the page's theme, and is light in a file."""
 
 

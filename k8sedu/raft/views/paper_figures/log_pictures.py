@@ -6,8 +6,6 @@ index are in the same column, so it is easy to see where two logs differ.
 Source: raft.pdf §5.3 Figure 7, §5.4.2 Figure 8.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import zip_longest
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The figure has only what the sheet gives, so it reveals no answer unless it is a
 is also a number, a word or a line style, so the figure can be printed in grayscale.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

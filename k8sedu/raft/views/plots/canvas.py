@@ -11,10 +11,8 @@ Left out: matplotlib's legends. A legend is one line above the chart, or each it
 label.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from matplotlib.axes import Axes
 from matplotlib.collections import LineCollection
@@ -45,7 +43,6 @@ from k8sedu.stage.scenes.text_metrics import BOLD, text_width, wrap
 from k8sedu.stage.scenes.theme import Theme, colour, readable_on
 from k8sedu.trace import Trace
 
-Value = TypeVar("Value")
 _Point = tuple[float, float]
 
 WIDTH_IN = 9.6
@@ -158,7 +155,7 @@ class Canvas:
         """Return whether a moment is within the visible range."""
         return self.start_us <= time_us <= self.end_us
 
-    def visible(self, pairs: Iterable[tuple[Span, Value]]) -> Iterable[tuple[Span, Value]]:
+    def visible[Value](self, pairs: Iterable[tuple[Span, Value]]) -> Iterable[tuple[Span, Value]]:
         """Return the visible parts of the spans."""
         for span, value in pairs:
             if span.end_us > self.start_us and span.start_us < self.end_us:

@@ -9,8 +9,6 @@ Source: raft.pdf Figure 16.
 Left out: the tail above 99 %, unless `max_ms` is given.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from matplotlib.axes import Axes

@@ -1,7 +1,5 @@
 """The key above a chart: small samples with their labels."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -12,11 +12,9 @@ The keyword `role=` of a `Canvas` method is not a Raft role: it names a color of
 Left out: zoom. Use `start_ms` and `end_ms` to select a time range in any of the three.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from matplotlib.axes import Axes
 from matplotlib.text import Annotation
@@ -72,7 +70,7 @@ IN_LANE = ("become_leader", "crash", "restart", "pause", "resume")
 """The kinds of steps that change the look of a lane."""
 LEADS = Words("{n} leads", "{n} 当选")
 COUNTERS = {"commit_index": Words("commit index", "提交索引"), "term": Words("term", "任期")}
-Counter: TypeAlias = Literal["commit_index", "term"]
+type Counter = Literal["commit_index", "term"]
 
 ABSENT = {"stopped": Words("stopped", "已停止"), "paused": Words("paused", "已暂停")}
 ABSENCE_ICONS = {"stopped": (FAULTS["crash"].icon, "bad"), "paused": (FAULTS["pause"].icon, "ink")}

@@ -1,7 +1,5 @@
 """Raft's charts in words: a row for each lane, and one for the marked events."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import groupby

@@ -5,8 +5,6 @@ but many kinds of messages, so there the color shows the kind. A request and its
 same color; the reply is a ring with + or − in place of the letter.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.language import Words

@@ -3,8 +3,6 @@
 Left out: curves other than circular arcs; only the disk icon has some, and looks angular.
 """
 
-from __future__ import annotations
-
 import math
 import re
 

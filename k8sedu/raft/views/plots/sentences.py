@@ -5,8 +5,6 @@ A fixed title would be wrong for half of the runs.
 Left out: details; the captions of the player explain individual steps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from statistics import median
 

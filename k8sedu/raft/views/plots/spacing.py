@@ -1,7 +1,5 @@
 """Move the labels of lines apart."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 

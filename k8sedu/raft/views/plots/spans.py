@@ -6,15 +6,11 @@ the other. They contain no drawing, so the data of a chart can be tested without
 Left out: runs without frames, which contain nothing to draw.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from k8sedu.raft.frames import NodeFrame, frame_of
 from k8sedu.trace import NoFramesError, Step, Trace
-
-Value = TypeVar("Value")
 
 
 class Span(NamedTuple):
@@ -49,7 +45,7 @@ def names(trace: Trace) -> tuple[str, ...]:
     return tuple(frame_of(require_framed_steps(trace)[0])["nodes"])
 
 
-def spans(
+def spans[Value](
     trace: Trace, name: str, look: Callable[[NodeFrame], Value], *, end_us: int | None = None
 ) -> list[tuple[Span, Value]]:
     """Return the spans in which `look` returns the same value for a server; the last one reaches to

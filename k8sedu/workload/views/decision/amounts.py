@@ -1,7 +1,5 @@
 """Requests, free room and counts in words, the same for Borg and Kubernetes."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import zip_longest

@@ -4,11 +4,9 @@ Amounts are tuples with one number for each of `Board.resources`. All values can
 that has not changed is drawn only once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.language import Words
 from k8sedu.stage.animation.story import Role
@@ -21,12 +19,12 @@ MAX_ROWS = 12
 FAULT = 0
 """The rank of an event that is never left out."""
 
-Amounts: TypeAlias = tuple[int, ...]
-State: TypeAlias = Literal["", "acting", "planned", "exposed", "victim", "lifted", "lost"]
+type Amounts = tuple[int, ...]
+type State = Literal["", "acting", "planned", "exposed", "victim", "lifted", "lost"]
 """How a task is drawn: at rest, acting now, expected but not there yet, a victim if its machine is
 chosen, a victim, left out in a dry run, or still on record after its machine has crashed.
 """
-Pattern: TypeAlias = Literal["", "line", "stripes", "dots"]
+type Pattern = Literal["", "line", "stripes", "dots"]
 
 
 class Task(NamedTuple):
@@ -192,7 +190,7 @@ class KeyEntry(NamedTuple):
     pattern: Pattern = ""
 
 
-Key: TypeAlias = tuple[tuple[KeyEntry, ...], ...]
+type Key = tuple[tuple[KeyEntry, ...], ...]
 
 
 class Event(NamedTuple):

@@ -6,8 +6,6 @@ What a machine runs has a row of its own, which stays the same while verdicts an
 of a `StateRow` names the part of the picture with which it is hidden.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from itertools import groupby
@@ -212,7 +210,7 @@ def _list_names(names: list[str]) -> Words:
 
 @lru_cache(maxsize=1024)
 def _format_amounts(template: Words, resources: tuple[str, ...], amounts: Amounts) -> Words:
-    text = join_with_commas(map(_format_amount, resources, amounts), AND)
+    text = join_with_commas(map(_format_amount, resources, amounts, strict=False), AND)
     return Words(template.en.format(text.en), template.zh.format(text.zh))
 
 

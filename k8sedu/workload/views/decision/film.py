@@ -1,7 +1,5 @@
 """The moments of a scheduler as an animation, in all three forms."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Draw the history of a run below the machines. Faults get their lines first."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The patterns that tell tasks apart without color, and their key."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from k8sedu.stage.layout.text_styles import muted_text

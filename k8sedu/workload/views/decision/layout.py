@@ -5,8 +5,6 @@ attributes, a bar per resource, and its score. The verdict is below the bars or 
 *pitch* is the height of a row, and the *key* is the legend below the rows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The labels of machines and tasks. Boards and sentences have full names until they are drawn."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.language import Words

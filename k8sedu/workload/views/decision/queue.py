@@ -1,7 +1,5 @@
 """The queue of a scheduler: a column of sections on a page, and one line in the smaller forms."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The names are drawn in parentheses wherever the row has room, in the order of th
 also gets its band if its blocks are too thin for a pattern.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import NamedTuple

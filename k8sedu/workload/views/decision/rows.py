@@ -8,8 +8,6 @@ other rows. `layout` explains pitch and key, and `board` the states of a task.
 Before a cached function is called, the fields that it does not need are cleared for more hits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from itertools import groupby

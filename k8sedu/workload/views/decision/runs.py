@@ -2,8 +2,6 @@
 captions.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import zip_longest

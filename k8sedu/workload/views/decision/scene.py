@@ -8,8 +8,6 @@ The *thread* is a thick arrow, and the *pill* is the round box on it with the ta
 *landing* is the chosen machine after the decision. A *cell* is Borg's word for a cluster.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache

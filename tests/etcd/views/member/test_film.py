@@ -1,7 +1,5 @@
 """Tests for the animation of one member: the order of a write, a crash, a snapshot, long logs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

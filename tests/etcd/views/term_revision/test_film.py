@@ -1,7 +1,5 @@
 """The animation of term and revision agrees with the run that it shows, and is legible."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from functools import cache

@@ -1,7 +1,5 @@
 """The still of terms and revisions: the staircase is exact, and skipped terms are named."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

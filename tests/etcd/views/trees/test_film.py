@@ -1,7 +1,5 @@
 """Tests for the film of a run on one store."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import said, shown
 

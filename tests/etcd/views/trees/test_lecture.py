@@ -1,7 +1,5 @@
 """Tests for the picture of a store on slides."""
 
-from __future__ import annotations
-
 from support.picture_laws import said, shown
 
 from k8sedu import etcd

@@ -1,7 +1,5 @@
 """The two trees say what the store contains and what a request does, for any run."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

@@ -2,8 +2,6 @@
 completely.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import etcd

@@ -1,7 +1,5 @@
 """A log on a slide shows which entries were acknowledged."""
 
-from __future__ import annotations
-
 from support.picture_laws import broken, said
 
 from k8sedu import etcd

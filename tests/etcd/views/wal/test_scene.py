@@ -2,8 +2,6 @@
 more than colour.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

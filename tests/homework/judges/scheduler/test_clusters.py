@@ -1,7 +1,5 @@
 """Every field of a plain node or Pod reaches the scheduler that computes the expected answer."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.judges.scheduler.clusters import allowed, reasons

@@ -1,7 +1,5 @@
 """Tests for the expected results of a student's filter and score."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.judges.scheduler.columns import USUAL, gpu_cell, passes, scores, takes

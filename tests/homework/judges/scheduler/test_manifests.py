@@ -1,7 +1,5 @@
 """Tests for each requirement that a question can have for the placement of Pods."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.judges.scheduler.manifests import lands, runs, wishes_only

@@ -1,7 +1,5 @@
 """Tests for the comparison of a student's probabilities."""
 
-from __future__ import annotations
-
 from k8sedu.homework.judges.services.chances import near
 
 

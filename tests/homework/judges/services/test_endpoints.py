@@ -1,7 +1,5 @@
 """Tests for the endpoints that a student's function must return."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.judges.services.endpoints import ready

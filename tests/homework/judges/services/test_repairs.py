@@ -1,7 +1,5 @@
 """A repaired Service must reach the right Pods, and no others, on a port that they listen on."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.judges.services.repairs import answers, selects_only

@@ -1,7 +1,5 @@
 """The rules that a student gets must agree with the walk that is expected."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.homework.judges.services.walks import TINY_CLUSTER, rules, walk

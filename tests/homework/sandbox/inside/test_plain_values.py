@@ -1,7 +1,5 @@
 """Tests for the conversion of answers: a correct answer is accepted in any suitable Python type."""
 
-from __future__ import annotations
-
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable
 from dataclasses import dataclass

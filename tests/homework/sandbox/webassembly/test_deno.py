@@ -1,7 +1,5 @@
 """Deno's permissions hold even for JavaScript that a student's code has managed to run."""
 
-from __future__ import annotations
-
 import json
 import socket
 import sys

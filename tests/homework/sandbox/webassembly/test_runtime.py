@@ -1,7 +1,5 @@
 """If the runtime cannot be built, the error names the remedy, and nothing half built remains."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

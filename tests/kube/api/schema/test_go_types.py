@@ -1,7 +1,5 @@
 """Tests for the list of Go types."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

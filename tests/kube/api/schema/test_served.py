@@ -2,8 +2,6 @@
 advice.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.schema.served import REMOVED_VERSIONS, is_served, why_not_served

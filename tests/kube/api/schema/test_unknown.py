@@ -2,8 +2,6 @@
 name.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.fields import fields_of

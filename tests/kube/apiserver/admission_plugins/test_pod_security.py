@@ -1,7 +1,5 @@
 """Tests for Pod Security: the label of a namespace decides which Pods it accepts."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

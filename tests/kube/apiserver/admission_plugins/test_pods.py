@@ -1,7 +1,5 @@
 """Tests for what admission adds to a Pod."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

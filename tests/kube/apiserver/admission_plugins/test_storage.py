@@ -1,7 +1,5 @@
 """Tests for the default StorageClass of a PVC."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Compare the API server's messages for manifests with one mistake with those of the real one."""
 
-from __future__ import annotations
-
 import copy
 import json
 import re

@@ -1,7 +1,5 @@
 """A field that does nothing here causes a warning, and an ordinary manifest causes none."""
 
-from __future__ import annotations
-
 import json
 import re
 

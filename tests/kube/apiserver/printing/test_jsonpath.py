@@ -1,7 +1,5 @@
 """Tests for kubectl's JSONPath, with the examples of the Kubernetes documentation."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.errors import CommandError

@@ -1,7 +1,5 @@
 """Tests for the status column of `kubectl get pods`, with the cases of the real printer."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for stabilization windows and policies, with the tables of the real controller."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

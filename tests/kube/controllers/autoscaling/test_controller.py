@@ -1,7 +1,5 @@
 """Tests for the HorizontalPodAutoscaler, compared with the real one."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from pathlib import Path

@@ -2,8 +2,6 @@
 1.34.3.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for tables of everything that a controller does: a table does the same as the function."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests for the order in which surplus Pods are deleted, as in the real controller."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests for the status of a Deployment's rollout, compared with upstream's tables."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for the revision history of a Deployment."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

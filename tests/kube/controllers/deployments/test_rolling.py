@@ -1,7 +1,5 @@
 """Tests for the sizes of ReplicaSets during an update, compared with upstream's tables."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

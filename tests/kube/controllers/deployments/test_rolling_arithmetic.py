@@ -1,7 +1,5 @@
 """Tests for rolling updates, compared with the real controller."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -2,8 +2,6 @@
 failures are retried up to a limit.
 """
 
-from __future__ import annotations
-
 import json
 from itertools import pairwise
 from pathlib import Path

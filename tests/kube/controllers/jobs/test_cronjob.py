@@ -1,7 +1,5 @@
 """Tests for the CronJob controller: it creates one Job for each scheduled time, and never two."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -2,8 +2,6 @@
 only from a tainted node.
 """
 
-from __future__ import annotations
-
 from random import Random
 from types import SimpleNamespace
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests for events: they are counted, aggregated and rate-limited as by the real recorder."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for ownership of Pods."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

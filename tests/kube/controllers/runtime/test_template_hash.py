@@ -1,7 +1,5 @@
 """Tests for the hash in the names of ReplicaSets."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from random import Random

@@ -1,7 +1,5 @@
 """Tests for the trigger time that is stored with the endpoints of a Service."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.objects import Pod, Service

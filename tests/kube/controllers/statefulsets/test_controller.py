@@ -1,7 +1,5 @@
 """Tests for the StatefulSet controller, compared with the real one."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from random import Random

@@ -2,8 +2,6 @@
 that may still write.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -2,8 +2,6 @@
 PVC when its disk is.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

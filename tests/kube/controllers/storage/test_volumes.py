@@ -1,7 +1,5 @@
 """Tests for the volume controller: which volume a PVC gets, and which event it gets otherwise."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

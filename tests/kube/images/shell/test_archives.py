@@ -1,7 +1,5 @@
 """Tests for `tar`, with which `kubectl cp` copies files."""
 
-from __future__ import annotations
-
 import tarfile
 from io import BytesIO
 

@@ -3,8 +3,6 @@
 The outputs and exit codes in the table are those of bash 5.2, except for its error messages.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -2,8 +2,6 @@
 print what bash prints.
 """
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for the small programs in a container."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.objects.pod import Container, Pod

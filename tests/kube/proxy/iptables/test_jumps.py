@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.kube.proxy.iptables.jumps import JUMPS, jump_commands, jump_rules
 
 

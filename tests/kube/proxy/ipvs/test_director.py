@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.kube.proxy.ipvs.director import Director
 from k8sedu.kube.proxy.ipvs.servers import PERSISTENT, RealServer, ServerKey, VirtualServer
 from k8sedu.kube.proxy.packet import Packet

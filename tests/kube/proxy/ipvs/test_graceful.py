@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from collections import Counter
 
 from k8sedu.kube.proxy.ipvs.graceful import TerminatingServers

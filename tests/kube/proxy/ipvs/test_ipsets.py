@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.kube.proxy.ipvs.ipsets import KINDS, IpSet
 from k8sedu.kube.proxy.packet import Packet
 from k8sedu.kube.proxy.settings import ProxySettings

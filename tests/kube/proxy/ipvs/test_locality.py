@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.kube.proxy.ipvs.locality import EXPIRY_MS, Locality, ReplicatedLocality
 from k8sedu.kube.proxy.ipvs.servers import RealServer, ServerKey, VirtualServer
 from k8sedu.kube.proxy.packet import Packet

@@ -1,7 +1,5 @@
 """The law of the Service simulator: it agrees with a whole cluster, or it warns."""
 
-from __future__ import annotations
-
 import warnings
 from random import Random
 

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.kube.proxy.sim import simulate, stale_windows, summary
 
 

@@ -1,7 +1,5 @@
 """The lines `affinity`, `connections` and `mode`, which decide where a Service's customers go."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 import pytest

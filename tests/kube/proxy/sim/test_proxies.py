@@ -1,7 +1,5 @@
 """Services that prefer nearby endpoints, and the releases of kube-proxy."""
 
-from __future__ import annotations
-
 import json
 from random import Random
 

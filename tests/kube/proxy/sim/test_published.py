@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.kube.proxy.sim.published import PUBLISHED, published_seconds
 
 

@@ -1,7 +1,5 @@
 """Tests for the chart of session affinity, with a row per client and a cell per request."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.proxy import Walk

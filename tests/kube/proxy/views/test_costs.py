@@ -2,8 +2,6 @@
 has them.
 """
 
-from __future__ import annotations
-
 import numpy as np
 import pytest
 

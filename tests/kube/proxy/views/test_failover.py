@@ -2,8 +2,6 @@
 in the simulation.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.proxy import simulate, stale_windows

@@ -1,7 +1,5 @@
 """Tests for the stills of a Service: any Service of a manifest, and its connections."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the comparison of modes, which shows the same packet and the numbers of its walks."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.proxy import ProxyNode, Walk

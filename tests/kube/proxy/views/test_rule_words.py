@@ -2,8 +2,6 @@
 have in common.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.proxy import Walk

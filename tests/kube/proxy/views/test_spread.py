@@ -2,8 +2,6 @@
 endpoint is included.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -2,8 +2,6 @@
 rules after the match are marked.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.proxy import ProxyNode, Walk
 from k8sedu.kube.proxy.views.walk_pages import GAP, MAX_COLUMN_HEIGHT, moments, pages
 

@@ -2,8 +2,6 @@
 their defaults.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.scheduler.config.configuration import ConfigurationError, load

@@ -2,8 +2,6 @@
 nothing is created twice.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the conversion of workloads to Pods."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for workloads without Pods: the plan always gives the reason."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api import manifest

@@ -2,8 +2,6 @@
 one either.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.objects import Node

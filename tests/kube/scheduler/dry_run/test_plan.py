@@ -2,8 +2,6 @@
 pending.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -2,8 +2,6 @@
 that it does not meet.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Nominated Pods in the filters and in preemption, and the filters that preemption must repeat."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the number of nodes in a search."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

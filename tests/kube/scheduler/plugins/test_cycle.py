@@ -2,8 +2,6 @@
 Pods.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from hypothesis import given, settings

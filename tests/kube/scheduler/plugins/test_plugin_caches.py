@@ -1,7 +1,5 @@
 """What a plugin has cached for one Pod is not reused for a different Pod."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

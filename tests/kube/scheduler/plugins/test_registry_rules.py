@@ -1,7 +1,5 @@
 """Rules of the plugins that the tables of the real scheduler leave out, each on a few nodes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -2,8 +2,6 @@
 decides in some case.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

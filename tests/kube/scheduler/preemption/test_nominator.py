@@ -1,7 +1,5 @@
 """Tests for nominations: which Pod is nominated to which node, and for which Pods this counts."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -2,8 +2,6 @@
 compares them with the real scheduler.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from hypothesis import given

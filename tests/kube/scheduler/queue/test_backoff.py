@@ -1,7 +1,5 @@
 """Tests for the backoff: its length, and the clock tick at which it ends."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for cluster events: which changes of an object are reported."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.api.objects import Node, Pod

@@ -1,7 +1,5 @@
 """Tests for the heap, compared with a plain list."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -1,7 +1,5 @@
 """Tests for queueing hints: each plugin reacts only to events that may help its Pods."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the scheduling queue, including random operations compared with a plain list."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -2,8 +2,6 @@
 them.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.scheduler.sim.experiments import throughput

@@ -1,7 +1,5 @@
 """Tests for runs in which the scheduler, the API server or a node's network fails."""
 
-from __future__ import annotations
-
 from k8sedu.kube.scheduler.builders import node, pod
 from k8sedu.kube.scheduler.sim import simulate
 

@@ -2,8 +2,6 @@
 jobs.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import scheduler

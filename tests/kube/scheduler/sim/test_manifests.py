@@ -1,7 +1,5 @@
 """Tests for objects as users write them: dicts, Nodes without labels, and finished Pods."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

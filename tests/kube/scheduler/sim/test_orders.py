@@ -1,7 +1,5 @@
 """Tests for orders: how they are written, and the errors for invalid ones."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import scheduler

@@ -1,7 +1,5 @@
 """Tests for replacements: the scheduler's runs have the same Pods as those of a whole cluster."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from random import Random

@@ -1,7 +1,5 @@
 """Tests for scenario files: nodes and Pods as lines, and rejected input."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.scheduler.sim.scenarios import read_scenario_arguments

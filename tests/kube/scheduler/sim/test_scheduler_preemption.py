@@ -2,8 +2,6 @@
 resources.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.scheduler.builders import budget, node, pod

@@ -1,7 +1,5 @@
 """Tests for the settings: an invalid run is rejected with one sentence before it starts."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

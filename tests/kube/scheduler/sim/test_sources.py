@@ -1,7 +1,5 @@
 """Forks of runs that release 0.6.0 has saved."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for tasks and Pods: a Pod runs one task, and its replacement has a new name and no node."""
 
-from __future__ import annotations
-
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.scheduler.sim.inputs import PlannedPod
 from k8sedu.kube.scheduler.sim.task_pods import TaskPods

@@ -1,7 +1,5 @@
 """Tests for the cache, including random operations compared with a plain table of states."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import settings
 from hypothesis import strategies as st

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.objects import Namespace, Node, Pod, Service

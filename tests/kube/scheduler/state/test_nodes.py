@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import numpy as np
 
 from k8sedu.kube.api.objects import Node, Pod

@@ -1,7 +1,5 @@
 """Shared fixtures for the scheduler's views: a small cluster, and explanations for new Pods."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube import scheduler

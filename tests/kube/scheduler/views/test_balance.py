@@ -2,8 +2,6 @@
 treats both sides equally.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

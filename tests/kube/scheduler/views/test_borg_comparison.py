@@ -1,7 +1,5 @@
 """Tests for Borg beside kube-scheduler: the same machines show where the two differ."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -2,8 +2,6 @@
 and leaves nothing out.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 

@@ -2,8 +2,6 @@
 deletes no Pod before the choice.
 """
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import broken, said, shown
 

@@ -2,8 +2,6 @@
 rejected nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the selection of nodes that a picture of a large cluster shows."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import said
 

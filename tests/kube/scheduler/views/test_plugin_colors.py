@@ -2,8 +2,6 @@
 and no two scoring plugins share a colour.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.scheduler.config.profiles import default_profile

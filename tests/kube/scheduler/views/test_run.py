@@ -2,8 +2,6 @@
 queue, and special states of nodes are shown.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An animation starts from sketches, and builds a board only when it draws it."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -2,8 +2,6 @@
 the plugin.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

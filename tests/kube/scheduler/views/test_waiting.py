@@ -2,8 +2,6 @@
 backoffs have the length given by the queue.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 from typing import Any

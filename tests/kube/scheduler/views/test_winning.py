@@ -1,7 +1,5 @@
 """Where the scheduler lab stops, the reason that it gives is the one that decides."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -1,7 +1,5 @@
 """A kind for a flower shop, and a cluster that runs a controller for it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests for a person's own function that runs as a controller."""
 
-from __future__ import annotations
-
 import random
 import sys
 import time

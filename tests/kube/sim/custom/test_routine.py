@@ -1,7 +1,5 @@
 """A function that pauses while the simulation goes on."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any, cast
 

@@ -1,7 +1,5 @@
 """Tests for the small cluster: a controller sees the same objects there as in a whole cluster."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.api.objects import Pod

@@ -1,7 +1,5 @@
 """Tests for `kubectl exec -it`: a prompt appears only in a container that is running."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator

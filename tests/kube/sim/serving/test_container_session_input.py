@@ -1,7 +1,5 @@
 """Tests for the input and output of `kubectl exec` and `kubectl cp` in a served cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

@@ -1,7 +1,5 @@
 """The etcd port of a served cluster answers only clients with its own certificate."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Iterator
 from contextlib import closing

@@ -2,8 +2,6 @@
 clients without the token are rejected.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """Tests for service accounts in a served cluster."""
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Iterator

@@ -2,8 +2,6 @@
 webhooks, operators, and API servers in Pods.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

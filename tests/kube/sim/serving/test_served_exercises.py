@@ -4,8 +4,6 @@ The expected lines were written after the documentation of Kubernetes, not recor
 in `tests/conformance/k8s/node`. The exercises of a file build on each other.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

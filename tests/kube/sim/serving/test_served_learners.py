@@ -1,7 +1,5 @@
 """Tests for what a learner sees after a common mistake or experiment in a served cluster."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

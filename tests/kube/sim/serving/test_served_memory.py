@@ -1,7 +1,5 @@
 """Measure the memory of a served cluster over a long session."""
 
-from __future__ import annotations
-
 import gc
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Tests for what containers, clients and the API server of a served cluster send to each other."""
 
-from __future__ import annotations
-
 import json
 import socket
 import time

@@ -2,8 +2,6 @@
 and for their absence from ordinary answers.
 """
 
-from __future__ import annotations
-
 import json
 from random import Random
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests for a served cluster with Python clients: programs for a real cluster work with it, too."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Iterator
 from typing import Any

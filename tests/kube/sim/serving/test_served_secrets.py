@@ -4,8 +4,6 @@ The Secret `exam` is in the namespace `staff`, where a Pod uses it. Ann has ever
 own namespace. Bob can read one other Secret in `staff`, see the film, and impersonate Carl.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 import socket

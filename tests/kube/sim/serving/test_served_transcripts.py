@@ -1,7 +1,5 @@
 """Compare the output of the real kubectl and helm for a served cluster with that for a real one."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

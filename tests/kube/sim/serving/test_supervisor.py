@@ -1,7 +1,5 @@
 """Tests for the supervisor: an error in one part of a served cluster restarts this part only."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

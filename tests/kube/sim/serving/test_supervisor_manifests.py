@@ -4,8 +4,6 @@ handle: objects with odd values are created, changed, read and deleted at random
 `make nightly` tries more and longer sessions.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ The supervisor would keep the cluster running, but each error that it reports is
 `make nightly` tries more and longer sessions.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

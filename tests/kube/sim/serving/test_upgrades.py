@@ -1,7 +1,5 @@
 """Tests for the end of a WebSocket, which both sides may begin at the same time."""
 
-from __future__ import annotations
-
 import socket
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for long sessions, which stay small and keep their film."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.sim.live import LiveCluster

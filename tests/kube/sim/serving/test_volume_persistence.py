@@ -2,8 +2,6 @@
 have their files.
 """
 
-from __future__ import annotations
-
 import shutil
 import stat
 import sys

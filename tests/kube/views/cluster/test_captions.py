@@ -1,7 +1,5 @@
 """Tests for the captions of a cluster's run."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.sim import find_violation, simulate

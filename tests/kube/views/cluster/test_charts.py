@@ -1,7 +1,5 @@
 """Tests for the charts and the table of a cluster's run."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

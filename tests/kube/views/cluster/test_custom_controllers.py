@@ -1,7 +1,5 @@
 """Tests for what a film says about a person's own controller."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

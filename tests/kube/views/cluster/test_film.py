@@ -1,7 +1,5 @@
 """Tests for the film of a cluster: it shows all steps in order, and every object has a place."""
 
-from __future__ import annotations
-
 import pytest
 from support.legibility import unreadable
 from support.picture_laws import broken, said

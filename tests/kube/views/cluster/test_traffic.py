@@ -1,7 +1,5 @@
 """Tests for captions about requests from outside, which only report changes."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import broken, said
 

@@ -1,7 +1,5 @@
 """The picture of a journey has the stations, revisions and addresses of its run."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Break one field of a healthy manifest, and the verdict marks that line."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

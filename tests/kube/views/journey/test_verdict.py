@@ -1,7 +1,5 @@
 """A verdict names the true cause with the user's own line, and invents no fault."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.raft.sim.experiments.errors import ExperimentError, expect_trials

@@ -2,8 +2,6 @@
 thousand with the paper's own curves, and many seeds at night.
 """
 
-from __future__ import annotations
-
 import json
 from itertools import pairwise
 from pathlib import Path

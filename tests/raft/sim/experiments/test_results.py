@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import json
 
 from k8sedu.raft.papers.curves import SHARES, Curve

@@ -1,7 +1,5 @@
 """Every client has a figure in each form of the picture."""
 
-from __future__ import annotations
-
 import pytest
 from support.picture_laws import said
 

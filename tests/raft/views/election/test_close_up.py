@@ -1,7 +1,5 @@
 """Tests for the close-up of a vote that is too short for the time axis."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

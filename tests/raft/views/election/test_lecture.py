@@ -1,7 +1,5 @@
 """Tests for Raft's pictures on slides."""
 
-from __future__ import annotations
-
 from itertools import groupby
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the film of a lab, which is continued after each action."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu import raft

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from k8sedu.language import Words
 from k8sedu.raft.sim import simulate
 from k8sedu.raft.views.election.menus import MENUS, controls

@@ -1,7 +1,5 @@
 """Tests for the film in which one leader after the other stops."""
 
-from __future__ import annotations
-
 from k8sedu import raft
 from k8sedu.course.first_screen.recorded import RUN
 from k8sedu.publishing.website.front import ACTIONS

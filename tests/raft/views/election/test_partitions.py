@@ -1,7 +1,5 @@
 """Tests for the sides of a partition, and the walls between them."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The short version of a run answers the question behind its script."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The laws of Raft's picture: what it shows agrees with the run, in every form."""
 
-from __future__ import annotations
-
 import math
 import random
 import re

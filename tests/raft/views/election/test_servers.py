@@ -1,7 +1,5 @@
 """Every server shows its term in each form of the picture."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The five diagrams of the manual say what happens, and the options choose what is shown."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The list of messages, also for runs from files and from the search."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from k8sedu import Trace, etcd

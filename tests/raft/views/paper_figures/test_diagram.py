@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from itertools import combinations
 from pathlib import Path as File
 from xml.etree import ElementTree as ET

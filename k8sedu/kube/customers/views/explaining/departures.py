@@ -1,7 +1,5 @@
 """Why Pods have stopped serving customers, and which line of the script is behind that."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """The lost customers of a Service, divided by cause and by time, each part with its reasons."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import chain
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Add the customers to what `run.explain` says about a Service or a Pod."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

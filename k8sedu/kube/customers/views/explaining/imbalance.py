@@ -1,7 +1,5 @@
 """When some Pods are busy while others are idle, and which setting spreads the load like that."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import groupby

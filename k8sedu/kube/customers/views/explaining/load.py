@@ -1,7 +1,5 @@
 """Why queues are long: too many customers, retries, an uneven spread, or chance."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 from operator import attrgetter

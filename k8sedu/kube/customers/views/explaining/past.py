@@ -1,7 +1,5 @@
 """The customers of one Service up to the moment of a question, second by second."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The rates of a period. A period that a sentence measures never spans a jump of the load."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from itertools import groupby
 from math import sqrt

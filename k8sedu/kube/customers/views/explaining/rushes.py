@@ -1,7 +1,5 @@
 """When more customers arrive than the Pods can serve, and what limits the Pods then."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from operator import attrgetter
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Draw a container: its name, its state, its own files, and its memory against its limit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The lanes that show an amount: memory against its limit, and answered and lost requests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import groupby
 

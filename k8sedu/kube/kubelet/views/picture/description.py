@@ -1,7 +1,5 @@
 """What the picture of a Pod shows, as rows of words."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator
 from operator import attrgetter

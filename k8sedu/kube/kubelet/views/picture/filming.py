@@ -1,13 +1,11 @@
 """Draw the moments of a node's run, and make a film of them for pages, phones and slides."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache, partial
 from operator import attrgetter
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.views.picture import description
@@ -87,7 +85,7 @@ DETAILS = frozenset(
 """The kinds of moments that a slide always shows, and those that it shows if it has room."""
 PLAYING_S = 40
 """A long run plays faster, so that it takes about this long without its pauses."""
-Decorate: TypeAlias = Callable[[Scene, Trace, int], Scene]
+type Decorate = Callable[[Scene, Trace, int], Scene]
 """Changes the scene of a step of a run."""
 _TIME = attrgetter("time_us")
 

@@ -1,7 +1,5 @@
 """The title and the caption of a moment: what has happened, and why."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from operator import attrgetter
 

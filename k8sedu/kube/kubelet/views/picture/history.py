@@ -1,7 +1,5 @@
 """What the lanes of a node's run show, and which Pods the whole picture needs room for."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field

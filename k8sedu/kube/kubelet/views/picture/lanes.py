@@ -4,8 +4,6 @@ A container's lane has the state that the kubelet sees. What the process really 
 happens to it, is written above the lane. The probes below it count up to their threshold.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import chain
 

@@ -4,8 +4,6 @@ A paper that is too low first loses the lanes in which nothing happens. A slide 
 parts that its author has not named.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from math import inf
 from typing import NamedTuple

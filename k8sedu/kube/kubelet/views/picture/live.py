@@ -4,8 +4,6 @@ After an action or an extension, only the frames from that time on are drawn aga
 layout has changed.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from functools import partial
 from operator import attrgetter

@@ -4,8 +4,6 @@ Most moments are beats. A process that hangs causes no step, so it gets a moment
 A probe counts when the kubelet reports its failure, which after a timeout is later than the probe.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Draw the kubelet with its action, and the state of the node if the run makes it matter."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.kubelet.views.beat_context import mebibytes

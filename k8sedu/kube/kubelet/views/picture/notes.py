@@ -1,7 +1,5 @@
 """The words above a container's lane: signals, exits, restarts, and the user's lines."""
 
-from __future__ import annotations
-
 from itertools import groupby
 from operator import attrgetter
 from typing import NamedTuple

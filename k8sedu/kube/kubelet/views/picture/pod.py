@@ -1,7 +1,5 @@
 """Draw the open Pod in full, and each other Pod as one line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The state of a container as the picture names it, and the values that change between steps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Choose the longest of several texts that fits its room."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.language import Words, as_bilingual

@@ -3,8 +3,6 @@
 A volume that ends with the Pod is inside the Pod's frame, and any other one is outside.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.kubelet.views.picture.layout import LINE, LINK, PodPlan

@@ -1,7 +1,5 @@
 """What each action of the reader does to the state of the lab, and the sentence that reports it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.kube.proxy.lab.older.chapters import Chapter
@@ -41,7 +39,7 @@ def _find_clicked_pod(state: LabState, event: Event) -> str:
 def _parse_number(event: Event) -> int:
     try:
         return int(event.value or 0)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise LabError(f"got {event.value!r} for {event.control}, expected a number") from None
 
 

@@ -3,8 +3,6 @@
 The packet is sent in a copy of the lab's state, so looking at it changes no count.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

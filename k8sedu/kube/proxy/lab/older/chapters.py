@@ -4,8 +4,6 @@ All chapters have the same length, so the time of an event says which chapter wa
 chapter is joined to the film before it, which is not drawn again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple

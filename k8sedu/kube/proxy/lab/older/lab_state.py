@@ -7,8 +7,6 @@ immediately. A state is copied before each change, so that the reader can return
 one.
 """
 
-from __future__ import annotations
-
 import copy
 from collections import Counter
 from random import Random

@@ -5,8 +5,6 @@ Each action is a chapter. An action in an earlier chapter drops the later ones a
 restores them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Answers `run.explain` for the Service of a run, and for its Pods, nodes and clients."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial

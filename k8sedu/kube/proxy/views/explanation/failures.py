@@ -1,7 +1,5 @@
 """Why connections failed: the recorded reason, and what had happened to the Pods."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import chain, takewhile, zip_longest

@@ -1,7 +1,5 @@
 """Which delay between a Pod and a node's rules each failed connection has run into."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 

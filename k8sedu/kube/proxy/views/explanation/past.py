@@ -3,8 +3,6 @@
 A replaced Pod keeps its name but gets a new address, so Pods are identified by their endpoints.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from itertools import pairwise
 

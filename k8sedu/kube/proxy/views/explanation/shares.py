@@ -1,7 +1,5 @@
 """Why the Pods get the connections that they do: the settings that choose, and what they chose."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

@@ -4,8 +4,6 @@ Source: the questions of "Debug Services", as in `kube.proxy.listening`.
 Left out: NetworkPolicies, which do not apply to the built-in clients.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.api.objects import Pod, Service

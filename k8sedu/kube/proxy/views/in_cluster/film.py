@@ -5,8 +5,6 @@
 A `Point` is a moment with a caption, at which the film may pause. A *line* is a command or a fault.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

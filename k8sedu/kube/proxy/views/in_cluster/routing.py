@@ -4,8 +4,6 @@ An `index` selects one of the Service's ports. An endpoint is *listed* if an End
 The *intended* Pods are those that the Service selects, or was probably meant to select.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

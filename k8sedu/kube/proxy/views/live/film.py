@@ -1,7 +1,5 @@
 """The film of a running Service. After an action or an extension, only its new part is read."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

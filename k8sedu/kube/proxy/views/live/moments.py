@@ -4,8 +4,6 @@ So the number of frames does not depend on the number of connections. As in the 
 leaves early and arrives at the instant of its connection, so that every count agrees with the run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from copy import copy
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The picture of a Service as a lab arranges it: more room for Pods, menus, and the strip."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache, lru_cache
 

@@ -1,7 +1,5 @@
 """The strip below a running Service: answered and lost connections in the last few seconds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The arrows along a packet's path. A direction is 1 for rightward, and -1 for leftward."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.stage.scenes.shapes import Path, Shape

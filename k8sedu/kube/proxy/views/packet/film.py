@@ -2,8 +2,6 @@
 reply.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Literal
 

@@ -4,8 +4,6 @@ An x or y is measured from the top left corner of the box that it belongs to. Ma
 of the free space to the left and right of a text.
 """
 
-from __future__ import annotations
-
 # The client and the Service.
 CLIENT_NAME_Y = 20
 CLIENT_ADDRESS_Y = 39

@@ -1,7 +1,5 @@
 """A packet's walk through the chains, as a lab shows it after a click on a rule."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

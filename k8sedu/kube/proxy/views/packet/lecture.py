@@ -8,8 +8,6 @@ The steps have these kinds, in this order: `ask` (the client sends), `rules` (th
 Left out: the chains before and after the choice, which the detailed film shows.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple

@@ -6,8 +6,6 @@ Left out: the arrows into the node and to the Pod, which would cross the rules. 
 moves there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import ceil
 

@@ -10,8 +10,6 @@ reply.
 checked if its number is at most the moment's. `is_back` marks the direction of the reply.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import pairwise
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The caption for every moment of a packet's path."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from k8sedu.kube.proxy.backends import choose

@@ -3,8 +3,6 @@
 The bold part of a caption reports the step. The rest says what the step's own frame holds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import NamedTuple
 

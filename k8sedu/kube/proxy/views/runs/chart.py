@@ -1,7 +1,5 @@
 """A Service's run as a time chart: the connections of each Pod, and the rules of each node."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import groupby, pairwise

@@ -1,7 +1,5 @@
 """The bands and markers in the charts of a Service's run, in words."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.language import Words, plural, say

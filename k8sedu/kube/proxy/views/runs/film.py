@@ -2,8 +2,6 @@
 nodes are notified one by one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """One moment of a Service's run as a networkx graph."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import networkx as nx

@@ -1,7 +1,5 @@
 """How the views of a Service's run show the recorded lines of its script."""
 
-from __future__ import annotations
-
 from k8sedu.kube.proxy.faults import FAULTS, SYSTEM
 from k8sedu.kube.proxy.frames import frame_of
 from k8sedu.language import Words, join_with_and, say

@@ -4,8 +4,6 @@ In the model, a request takes no time, so all pictures belong to the same instan
 of its hop, which a walkthrough names in `at`.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any, Literal
 

@@ -8,8 +8,6 @@ A node has `inside` rules for the ClusterIP, and `outside` rules for the NodePor
 frame's `slice` has an endpoint's IP address, and whether it is ready, serving and terminating.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator, Sequence

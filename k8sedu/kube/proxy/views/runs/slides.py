@@ -5,8 +5,6 @@ A `Point` is a candidate for a slide: the index of a moment (`place`), a role, a
 topic. `choose_steps` selects among the candidates.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """When a node's rules still lead to a dead Pod."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -2,8 +2,6 @@
 that was saved without them gets no reason.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """The connections and requests of a Service's run as tidy tables."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The note below the picture of a Service that counts its customers, who have no dots."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.proxy.views.service.moment import CustomerFacts

@@ -5,8 +5,6 @@ a few counts, so the other rows are cached. The last argument of a `StateRow` or
 "rules", names the part of the picture that it describes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from functools import lru_cache

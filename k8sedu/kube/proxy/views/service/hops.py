@@ -4,14 +4,12 @@ The kernel rewrites the destination before it routes a packet, and the source af
 therefore only has to record the packet as it was sent and as it arrived.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from k8sedu.language import Words, say
 
-HopKind: TypeAlias = Literal["send", "dnat", "snat", "proxy", "reply", "answer"]
+type HopKind = Literal["send", "dnat", "snat", "proxy", "reply", "answer"]
 NAMES: Mapping[HopKind, Words] = {
     "send": Words("as sent", "发出时"),
     "dnat": Words("after DNAT", "DNAT 之后"),

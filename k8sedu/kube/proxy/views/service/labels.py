@@ -1,7 +1,5 @@
 """Labels and marks that all parts of the picture of a Service share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any
 

@@ -9,8 +9,6 @@ A *form* is a page, a slide or a phone. `Box.level` is the y of a box's center. 
 away from the picture's edges, which leaves room for their outlines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from itertools import groupby

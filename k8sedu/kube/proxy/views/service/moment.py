@@ -7,12 +7,10 @@ manifests all describe their state as a `Routing`, and `routing_scene` draws it.
 Left out: further ports of the Service, and the reply to a connection.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from types import MappingProxyType
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.kube.proxy.backends import ZONE, Backend, Locality, choose, find_locality
 from k8sedu.kube.proxy.example_service import ADDRESS, APP, PORT, TARGET
@@ -23,8 +21,8 @@ from k8sedu.language import Words
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
 
 SELECTOR = ",".join(f"{key}={value}" for key, value in APP.items())
-State: TypeAlias = Literal["ready", "not ready", "starting", "terminating", "dead"]
-Origin: TypeAlias = Literal["client", "outside", "others", "all"]
+type State = Literal["ready", "not ready", "starting", "terminating", "dead"]
+type Origin = Literal["client", "outside", "others", "all"]
 """Where a connection comes from: the client Pod, outside the cluster, or a Pod on another node.
 A count that does not tell them apart has the origin `all`.
 """

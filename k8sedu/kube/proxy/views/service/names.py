@@ -3,8 +3,6 @@
 A new Pod can take the name of one that is gone, so a sentence must not confuse the two.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from k8sedu.language import Words, as_bilingual, join_with_commas, say

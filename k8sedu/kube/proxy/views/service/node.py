@@ -5,8 +5,6 @@ The `inside` rules serve the ClusterIP, and the `outside` rules the NodePort. A 
 if the picture counts no connections from that client. `Box.level` is the y of a box's center.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import Literal, NamedTuple

@@ -4,8 +4,6 @@ These are records, so they are joined by thin blue arrows. No connection passes 
 On a slide, an endpoint is drawn as a *chip*, an icon with a name, instead of a row of the table.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import lru_cache

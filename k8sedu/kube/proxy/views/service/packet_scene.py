@@ -4,8 +4,6 @@ The API objects are left out, which makes room for a table of the packet's addre
 the table has a number, which also marks that place on the packet's way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple

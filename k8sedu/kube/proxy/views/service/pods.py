@@ -5,8 +5,6 @@ A *mark* is the small symbol for a connection's origin. The *open count* is the 
 long-lived connections.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import lru_cache
 from typing import NamedTuple

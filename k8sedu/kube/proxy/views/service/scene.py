@@ -9,8 +9,6 @@ Pods without room for their own rows are *folded* into one row, whose key is `FO
 Left out: the rules of the other nodes, which a row below the client's node only summarizes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 

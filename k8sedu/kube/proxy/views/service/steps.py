@@ -7,8 +7,6 @@ Of many connections, the first ones travel one by one. The rest is fast-forwarde
 drawn, and the counts include all connections up to the one that has just arrived.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -7,8 +7,6 @@ A *stretch* is one straight segment of a line. Orange lines carry traffic to the
 ones traffic to the NodePort, and a dashed red line belongs to a stale rule.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Sequence
 from functools import lru_cache

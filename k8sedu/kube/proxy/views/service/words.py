@@ -8,8 +8,6 @@ The `inside` rules serve the ClusterIP, and the `outside` rules the NodePort. An
 are all endpoints among which the same chain chooses, including itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

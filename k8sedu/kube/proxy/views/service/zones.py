@@ -3,8 +3,6 @@
 They describe the rules of a node's last sync, so they stay true while those rules are stale.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.controllers.services.topology_hints import AUTO
 from k8sedu.kube.proxy.backends import Locality
 from k8sedu.kube.proxy.views.service.moment import Routing

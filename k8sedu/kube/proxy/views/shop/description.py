@@ -1,7 +1,5 @@
 """The state of a shop in words, for screen readers. It leaves out the moving dots."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.customers.snapshots import is_retry

@@ -1,7 +1,5 @@
 """What chooses the Pods: a small box, or the rules and the EndpointSlice of `routing`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 

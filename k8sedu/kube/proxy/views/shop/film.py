@@ -1,7 +1,5 @@
 """The animation of a shop. It pauses whenever its headline has something new to say."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ reported in the past tense, because it stays on screen for a while, but no longe
 shows its trouble. No sentence says what will happen.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Customers come from the left, or on a phone from above. Each node is a band, in 
 row: its queue, and then its box. The strip lies below, on the axis of the scrubber.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cache
 from itertools import groupby

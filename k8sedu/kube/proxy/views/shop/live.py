@@ -3,8 +3,6 @@
 The strip shows a window of time that follows the playhead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

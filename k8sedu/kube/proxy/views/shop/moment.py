@@ -5,14 +5,12 @@ the instant of its request. A film has a frame at every *tick*. What has happene
 few ticks is *recent*, so a film that plays faster remembers more.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 from operator import attrgetter
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from k8sedu.kube.customers.line import CUSTOMERS
 from k8sedu.kube.customers.records import (
@@ -214,9 +212,6 @@ class Moment(NamedTuple):
         return RECENT_TICKS * self.tick_us
 
 
-Timed = TypeVar("Timed", Snapshot, StopRow, LineRecord, Scaling)
-
-
 class Footage:
     """What a run has recorded about one Service's customers, from a time on.
 
@@ -414,7 +409,9 @@ def _read_snapshots(run: Trace, service: str, since_us: int) -> list[Snapshot]:
         first_us = max(2 * first_us - since_us - SECOND_US, 0)
 
 
-def _select(items: Sequence[Timed], after_us: int, until_us: int) -> Sequence[Timed]:
+def _select[Timed: (Snapshot, StopRow, LineRecord, Scaling)](
+    items: Sequence[Timed], after_us: int, until_us: int
+) -> Sequence[Timed]:
     return items[
         bisect_right(items, after_us, key=_TIME) : bisect_right(items, until_us, key=_TIME)
     ]

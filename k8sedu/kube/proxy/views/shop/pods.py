@@ -1,7 +1,5 @@
 """The nodes and Pods of a shop. A Pod has its name, one number or state, and its work in hand."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache

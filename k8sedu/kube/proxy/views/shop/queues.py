@@ -5,8 +5,6 @@ tries again, and otherwise a red cross. A diamond is a probe. The request in han
 A long queue ends in a bar of the same colors.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import NamedTuple

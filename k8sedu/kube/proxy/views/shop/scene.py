@@ -1,7 +1,5 @@
 """Joins the parts of a shop into one picture, in any form."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 It lies on the axis of the scrubber. A bar appears when its period is over, so nothing lies ahead.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from functools import lru_cache

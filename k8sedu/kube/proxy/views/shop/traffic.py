@@ -4,8 +4,6 @@ A line leads to each Pod that has a rule. It is dashed and red if that Pod canno
 connections are a dark line of their own, which outlasts the rule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 

@@ -5,8 +5,6 @@ Pod, the player stays at the outcome, and only the outcome changes. The film kee
 of earlier chapters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

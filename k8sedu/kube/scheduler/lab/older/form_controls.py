@@ -5,8 +5,6 @@ Each list sets a part of the Pod's spec. If you type a value that is not in the 
 "as written".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 

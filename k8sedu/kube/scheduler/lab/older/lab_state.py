@@ -5,8 +5,6 @@ The Pod is stored as written, without the defaults of the API server, so its man
 The defaults are added when the Pod is scheduled.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple

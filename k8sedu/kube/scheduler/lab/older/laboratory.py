@@ -10,8 +10,6 @@ and "undo" restores them.
 Left out: time. The runs of `kube.scheduler.simulate` have backoff and grace periods.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The past of a scheduler's run: its cycles in words, and the lines behind the state of a node."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find the Pod, the owner, the node or the component that a name stands for, and explain it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Why a Pod is pending, why it is on its node, or why it had to leave."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

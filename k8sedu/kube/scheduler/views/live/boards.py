@@ -1,7 +1,5 @@
 """The boards of a running lab: those of a run, with menus and with the preview of the new Pod."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import product
 

@@ -1,7 +1,5 @@
 """The moments of a running lab as a film. Each is laid out alone, so it hints at no later one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -4,8 +4,6 @@ A scheduling cycle is shown as its decision and its outcome. Between the steps, 
 cluster at rest once a second, with the preview or with the reasons why a Pod is pending.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The preview of a Pod that does not exist yet, with its title and its caption."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ A node is a card or, in a large cluster, a single line; `layout.Slots` says wher
 Coordinates are relative to the node's upper left corner, and the `y` of a text is its middle.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from functools import lru_cache

@@ -2,8 +2,6 @@
 has the size of its text, whatever its Pods request.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from typing import Any, Literal, NamedTuple

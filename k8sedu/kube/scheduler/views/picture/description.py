@@ -6,8 +6,6 @@ A `Row` is a node, and a `StateRow` is a row of the description. The latter also
 the picture that it describes, such as "nodes" or "queue".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 

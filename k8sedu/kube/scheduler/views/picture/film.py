@@ -1,7 +1,5 @@
 """The moments of kube-scheduler as an animation, with its named parts and its legend."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

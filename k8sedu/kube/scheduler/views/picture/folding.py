@@ -1,7 +1,5 @@
 """Fold a large cluster: nodes with the same verdict share a line, and their Pods add up."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Container, Hashable, Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Draw the footnotes below the nodes. Their space is reserved before the nodes are laid out."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from functools import lru_cache
 

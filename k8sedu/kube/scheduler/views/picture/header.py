@@ -5,8 +5,6 @@ IDs) shows each `Demand`: a Pod's request and rules. A `Rule` is something else:
 criterion of preemption, in the bottom line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 

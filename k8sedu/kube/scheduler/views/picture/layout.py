@@ -4,8 +4,6 @@ Up to nine nodes are cards. If the picture is not tall enough, their bars lose t
 then their texts lose lines. If even that fails, or with more nodes, each node is one line.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The names of an animation. Each is shortened where it is drawn, for the room there."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from k8sedu.stage.layout.labels import Labels, label_names

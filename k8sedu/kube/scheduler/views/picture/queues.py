@@ -1,7 +1,5 @@
 """The scheduling queue, drawn instead of the nodes: a box for each of its parts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.scheduler.views.node_rows import QUEUES

@@ -1,7 +1,5 @@
 """Draw the boards of one animation, with each node in the same place from step to step."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache, partial
 from typing import NamedTuple

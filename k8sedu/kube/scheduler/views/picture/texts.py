@@ -1,7 +1,5 @@
 """Fit a text into a few lines, separately for each language."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from functools import lru_cache

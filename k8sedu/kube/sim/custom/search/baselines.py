@@ -7,8 +7,6 @@ only if no run without faults shows it as well.
 Source: Sieve (OSDI 2022), which masks the fields that differ between runs without faults.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import dropwhile
 from typing import NamedTuple

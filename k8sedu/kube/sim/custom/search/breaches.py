@@ -1,7 +1,5 @@
 """A broken promise, and the names of objects in its sentence."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from k8sedu.kube.api.objects.meta import ApiObject

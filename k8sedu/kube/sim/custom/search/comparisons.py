@@ -11,8 +11,6 @@ runs without faults. Objects are matched by *group*: the name without its random
 Source: Sieve (OSDI 2022), section 4.3 (differential oracles).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import filterfalse

@@ -1,7 +1,5 @@
 """Looks for a run in which a controller breaks a promise, and shortens it."""
 
-from __future__ import annotations
-
 import gc
 import linecache
 from collections import Counter

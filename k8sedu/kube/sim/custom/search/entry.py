@@ -4,12 +4,10 @@ A *promise* is a property of every correct controller, and a *breach* is its vio
 has the commands of a simulated user, and the *subjects* are the objects of the controller's kind.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.errors import choices
 from k8sedu.host.progress import doing
@@ -29,7 +27,7 @@ from k8sedu.language import Words
 from k8sedu.limits import REPETITIONS, check_numbers
 from k8sedu.trace import Frozen, Step, Trace
 
-ControllerSource: TypeAlias = Controller | Reconcile | str | Path
+type ControllerSource = Controller | Reconcile | str | Path
 NAMES = ("web", "blog")
 """The names of the two objects that people create."""
 SEARCHING = Words("Searching for a mistake", "正在查找错误")

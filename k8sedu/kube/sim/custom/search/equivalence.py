@@ -4,11 +4,9 @@ Names with a random suffix, times, UIDs and the nodes of Pods differ between two
 result. The functions here leave such parts out.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.api.objects import Job, Pod
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -16,7 +14,7 @@ from k8sedu.kube.api.objects.workloads import ControllerRevision, ReplicaSet
 from k8sedu.kube.sim.custom.small_nodes import NODE_NUMBERS
 from k8sedu.kube.sim.nodes import node_ip
 
-Fields: TypeAlias = dict[tuple[str, ...], Any]
+type Fields = dict[tuple[str, ...], Any]
 """The path of a field → its value."""
 TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
 RANDOM_END = re.compile(r"-(?=[a-z]*[0-9])[a-z0-9]{4,}$")

@@ -10,15 +10,13 @@ Left out: lists with several items, and fields that depend on each other (rules 
 manifest for such a kind.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.kube.api.patches import merge
 from k8sedu.kube.validation.custom_resources import problems
 
-Document: TypeAlias = dict[str, Any]
+type Document = dict[str, Any]
 TEXTS = ("1", "2", "a", "b", "1Gi", "2Gi", "1.0.0", "2.0.0", "*/5 * * * *", "https://example.com")
 """Strings to try for a field, until one matches its pattern."""
 PERIOD_S = 10

@@ -13,8 +13,6 @@ the last is the final one. `comparisons` explains promises, baselines and groups
 Source: Acto (SOSP 2023), section 3.3 (the differential oracle and the consistency oracle).
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

@@ -5,8 +5,6 @@ judges what all controllers do together. Most cases run in the small cluster. Th
 kubelets, heartbeats or metrics run in a whole one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """A case for each controller of Kubernetes: the objects and the commands that give it work."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

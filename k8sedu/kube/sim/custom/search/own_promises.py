@@ -8,10 +8,8 @@ The search calls it at the end of each run, once for each object of the controll
 line of its docstring is the promise in words.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.api.errors import BadRequestError, NotFoundError
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -23,7 +21,7 @@ from k8sedu.kube.sim.custom.search.promises import Promise
 from k8sedu.kube.sim.custom.search.runs import Outcome
 from k8sedu.language import Words
 
-Predicate: TypeAlias = Callable[[dict[str, Any], Api], object]
+type Predicate = Callable[[dict[str, Any], Api], object]
 
 
 def make_custom_promise(predicate: Predicate) -> Promise:

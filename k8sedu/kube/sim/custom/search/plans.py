@@ -11,18 +11,16 @@ A plan is a list of lines, so you can read it, shorten it and run it again.
 Source: Sieve (OSDI 2022), which also tries one fault at each place; Acto (SOSP 2023).
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from random import Random
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from k8sedu.kube.sim.custom.search.examples import Change
 from k8sedu.kube.sim.places import Moment
 
-Lines: TypeAlias = tuple[str, ...]
+type Lines = tuple[str, ...]
 GAP_S = 3
 """Seconds between two commands, in which a healthy controller finishes its work."""
 LATE_S = 5

@@ -7,8 +7,6 @@ is to blame. A *call* is one run of the reconcile function, for one *subject*. A
 it was cut off at the limit of writes or requests.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from typing import NamedTuple

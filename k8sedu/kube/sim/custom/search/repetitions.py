@@ -4,8 +4,6 @@ A typical one is a Job with `ttlSecondsAfterFinished`. Kubernetes deletes the fi
 controller takes it for missing. This loop has too few writes to count as a busy one.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.sim.custom.search.breaches import Breach, title
 from k8sedu.kube.sim.custom.search.equivalence import group_of
 from k8sedu.kube.sim.custom.search.plans import has_faults

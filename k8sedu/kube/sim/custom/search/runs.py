@@ -5,8 +5,6 @@ the controller's work. The same lines run in the small cluster, where the search
 them, and in a whole cluster, where the finding becomes a film.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import nullcontext
 from functools import lru_cache

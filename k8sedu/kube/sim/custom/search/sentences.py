@@ -10,8 +10,6 @@ Steps refer to each other by index, and a negative index means that there is no 
 step that wrote its current version. Each `_explain_…` function returns None if it does not apply.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.sim.custom.search.breaches import Breach, title, title_of

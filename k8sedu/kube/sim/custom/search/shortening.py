@@ -5,8 +5,6 @@ command, "after write 10" may have become "after write 4". So each shorter list 
 tried with the fault at every earlier place.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 

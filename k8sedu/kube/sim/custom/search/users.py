@@ -10,8 +10,6 @@ and a *namesake* is a user's own object with a child's name.
 Source: Acto (SOSP 2023), section 3.2, which also removes fields and tries boundary values.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

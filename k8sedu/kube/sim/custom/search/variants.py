@@ -2,8 +2,6 @@
 or a long name, and a person's own object with the name of a child.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """The decisions of DaemonSets in words."""
 
-from __future__ import annotations
-
 from k8sedu.kube.views.cluster.decisions.reason import (
     Reason,
     Subject,

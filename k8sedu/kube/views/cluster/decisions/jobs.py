@@ -1,7 +1,5 @@
 """The decisions of Jobs in words."""
 
-from __future__ import annotations
-
 from k8sedu.kube.views.cluster.decisions.reason import Reason, Subject, count_pods, fill_reason
 from k8sedu.trace import Frozen
 

@@ -1,7 +1,5 @@
 """A decision in words, and the phrases that all controllers share."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find the decisions that a run has recorded, and put them into words."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from k8sedu.kube.views.cluster.decisions.autoscalers import describe_last_check, describe_scaling

@@ -1,7 +1,5 @@
 """A decision that cannot be carried out, because its write keeps failing."""
 
-from __future__ import annotations
-
 import re
 
 from k8sedu.kube.views.cluster.decisions.reason import Reason, Subject, count_pods, fill_reason

@@ -4,8 +4,6 @@ Each form has a headline, a sentence and a note, in English and in Chinese. It c
 the decision, and the `name` of its subject.
 """
 
-from __future__ import annotations
-
 from k8sedu.kube.views.cluster.decisions.reason import (
     Reason,
     Subject,

@@ -4,11 +4,8 @@ A controller learns of a change a moment later, and an autoscaler only at its ne
 then, the frame has a decision that was made from other facts, and is no longer the present.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Mapping
-from typing import TypeAlias
 
 from k8sedu.kube.views.cluster.picture.owners import (
     AUTOSCALER,
@@ -19,7 +16,7 @@ from k8sedu.kube.views.cluster.picture.owners import (
 )
 from k8sedu.trace import Frozen
 
-Pods: TypeAlias = Mapping[str, Frozen]
+type Pods = Mapping[str, Frozen]
 """The name of each Pod of one owner → its state."""
 
 

@@ -4,8 +4,6 @@ The picture gives up detail in this order: the rows of a Deployment that never r
 the words on the Pods, their names, the lines of the heads, and then the calmest workloads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 from math import ceil

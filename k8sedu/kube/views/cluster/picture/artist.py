@@ -1,10 +1,8 @@
 """Draw any moment of one run in any form. All moments share a layout and a chart."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cache, cached_property
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.customers.records import REPORT
 from k8sedu.kube.views.cluster.causes import Link, pod_details
@@ -24,7 +22,7 @@ from k8sedu.trace import Frozen, Trace
 
 PASSIVE_KINDS = ("fault", "failed", "start", "end", REPORT)
 """The kinds of steps whose actor does not do anything."""
-Decorate: TypeAlias = Callable[[Scene, Trace, int], Scene]
+type Decorate = Callable[[Scene, Trace, int], Scene]
 """Changes the scene of a step of a run."""
 MAX_READINGS = 200
 """How many moments an artist keeps for their other forms. A long film would need much memory."""

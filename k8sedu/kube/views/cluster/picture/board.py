@@ -4,8 +4,6 @@ Counts and Pods come from the API server's objects in the frame. Reasons and bou
 controllers' decisions. The words for both are in `heads.py`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,13 +1,11 @@
 """The Pods and claims in one cell. If they do not fit, they get smaller, or are counted."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache
 from math import ceil
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.picture.arrangement import (
     CLAIM,
@@ -46,7 +44,7 @@ LOOKS = {
 LISTED_READY = Words("listed ready", "记为就绪")
 SHORT_WORDS = {"completed": "done", "OOMKilled": "OOM", "terminating": "stopping"}
 GENERATED_SUFFIX = re.compile(r"-([bcdfghjklmnpqrstvwxz2456789]{5}|\d+)$")
-DescribePod: TypeAlias = Callable[[Pod], tuple[Detail, ...]]
+type DescribePod = Callable[[Pod], tuple[Detail, ...]]
 
 
 class Slot(NamedTuple):

@@ -1,7 +1,5 @@
 """Draw the columns: the nodes with their state, and the place for Pods without a node."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

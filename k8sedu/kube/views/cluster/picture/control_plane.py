@@ -6,8 +6,6 @@ a custom controller.
 Source: Kubernetes documentation, "Kubernetes Components".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The state in the picture of a cluster, in words."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Cut a period of a run into moments, and make a film of them for pages, phones and slides."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ The title is a decision: the one that is carried out now, or else the one that m
 caption gives its reason, or says what has just happened.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

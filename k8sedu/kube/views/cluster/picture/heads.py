@@ -1,9 +1,7 @@
 """The words in the head of a row, and in the band of a Deployment, a CronJob or an autoscaler."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.decisions.autoscalers import describe_outdated_check, write_formula
 from k8sedu.kube.views.cluster.decisions.reason import NO_WORDS, count_pods
@@ -41,7 +39,7 @@ VERBS = {
     "stopped": Words("stopped", "已停止"),
 }
 OPERATORS = {"In": "in", "NotIn": "notin"}
-Counts: TypeAlias = tuple[Words, ...]
+type Counts = tuple[Words, ...]
 """The second line of a head, and shorter forms of it."""
 
 

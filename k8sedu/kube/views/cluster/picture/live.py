@@ -4,8 +4,6 @@ After an action or an extension, only the frames from the fork on are drawn, unl
 another size. So the cost does not grow with the length of the run.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from functools import partial
 from itertools import compress, count
@@ -151,7 +149,7 @@ def _count_shared_steps(old: Trace, new: Trace) -> int:
     """Return the length of a prefix that looks the same in both runs."""
     last = min(len(old), len(new)) - 1
     # A fork shares its step objects, so only steps that are not identical need to be compared.
-    unshared_indexes = compress(count(), map(is_not, old.steps, new.steps))
+    unshared_indexes = compress(count(), map(is_not, old.steps, new.steps, strict=False))
     start = next((index for index in unshared_indexes if old[index] != new[index]), last)
     # A line such as `image web:3 crashes` has a frame, although it may change no step.
     changed_rules = _list_stepless_lines(old) ^ _list_stepless_lines(new)

@@ -4,8 +4,6 @@ A moment has the steps of one instant that do the same thing. A decision to wait
 the run, so it gets a moment without steps, at the time at which it was made.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 from operator import attrgetter

@@ -3,8 +3,6 @@
 An owner is named as in a step, such as `ReplicaSet/default/web-df9bb9bf4`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from k8sedu.kube.sim.frame_groups import GROUPS

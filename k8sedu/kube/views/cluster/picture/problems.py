@@ -1,7 +1,5 @@
 """What keeps a Pod from running, in one line below its row."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """Draw the heads and frames of rows, and the bands above them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import NamedTuple

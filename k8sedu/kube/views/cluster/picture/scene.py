@@ -1,7 +1,5 @@
 """Draw one moment of a cluster: the control plane, the owners and nodes, and the Services."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The strip with the Services: how many Pods each one has, and what became of its requests."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The few moments of a cluster that a slide shows, and at which its page pauses."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Sequence
 from math import inf
 from textwrap import shorten

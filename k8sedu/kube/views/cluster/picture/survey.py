@@ -5,14 +5,12 @@ survey logs the step at which each need grows. A lab keeps the log up to its for
 the new steps. Each step costs only as much as it changes.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 from operator import itemgetter
-from typing import Any, TypeAlias
+from typing import Any
 
 from k8sedu.kube.customers.records import REPORT
 from k8sedu.kube.views.cluster.accounts import describe_assumed_accounts
@@ -42,8 +40,8 @@ from k8sedu.kube.views.looks import node_state
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.trace import Frozen, Step, Trace
 
-Need: TypeAlias = tuple[Any, ...]
-LogEntry: TypeAlias = tuple[int, Need, int]
+type Need = tuple[Any, ...]
+type LogEntry = tuple[int, Need, int]
 """The index of a step, a need, and its new value."""
 SYSTEM_TAINTS = "node.kubernetes.io/"
 LOST_NODE_WIDTH = 560

@@ -4,15 +4,13 @@ Ready Pods are solid and lie at the bottom, so the edge of the solid area is the
 `maxUnavailable` limits. Terminating Pods are left out, because they count toward neither bound.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import accumulate, groupby
 from math import inf
 from operator import attrgetter, itemgetter
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.decisions.autoscalers import name_metric
 from k8sedu.kube.views.cluster.decisions.recorded import read_decisions
@@ -40,7 +38,7 @@ LIMIT_FORMS = {
     "lower": ("at least {n}", "至少 {n}"),
     "wanted": ("wants {n}", "期望 {n}"),
 }
-Curve: TypeAlias = list[tuple[int, float]]
+type Curve = list[tuple[int, float]]
 """Times with the value that holds from then on."""
 
 

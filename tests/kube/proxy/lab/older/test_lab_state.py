@@ -2,8 +2,6 @@
 changes at once, and a copy is independent.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.proxy.lab.older.lab_state import LabError, LabState

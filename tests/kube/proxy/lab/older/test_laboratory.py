@@ -2,8 +2,6 @@
 action in the past replaces later ones, and a rule opens the walk through the chains.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -2,8 +2,6 @@
 as the walk.
 """
 
-from __future__ import annotations
-
 import re
 
 import pytest

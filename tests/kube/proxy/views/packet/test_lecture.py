@@ -1,7 +1,5 @@
 """Tests for the pictures of Services on slides."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the captions of a packet's path."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.proxy import MODES

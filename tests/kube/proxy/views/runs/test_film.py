@@ -1,7 +1,5 @@
 """Tests for the film of a run: every count, rule, highlight and headline agrees with the trace."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections import Counter

@@ -1,7 +1,5 @@
 """The animation of one packet shows the addresses that the node's rules really produce."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The tables of a Service agree with the frames of generated runs."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the rules in the picture of a Service: a fraction is labeled as a share."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

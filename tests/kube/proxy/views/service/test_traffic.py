@@ -1,7 +1,5 @@
 """Tests for the lines in the picture of a Service."""
 
-from __future__ import annotations
-
 import pytest
 
 from k8sedu.kube.proxy.lab.older.lab_state import LabState

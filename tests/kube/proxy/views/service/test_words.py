@@ -1,7 +1,5 @@
 """Tests for the text of a rule in the picture of a Service: it is what the mode really writes."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

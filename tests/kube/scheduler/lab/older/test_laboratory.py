@@ -2,8 +2,6 @@
 user can continue from any earlier point.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Single cycles, preemptions and charts describe their state, too."""
 
-from __future__ import annotations
-
 from support.description_laws import check_descriptions
 
 from k8sedu import scheduler

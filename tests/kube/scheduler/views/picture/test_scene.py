@@ -1,7 +1,5 @@
 """The picture says who is where, and why: its chips and its numbers are those of the run."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from random import Random

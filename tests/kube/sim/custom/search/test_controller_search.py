@@ -2,8 +2,6 @@
 Jobs, and note addresses and passwords. The search accepts each, and names a small mistake in it.
 """
 
-from __future__ import annotations
-
 import runpy
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for the search: it catches eight wrong controllers, and does not blame the right ones."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for examples of custom resources: the server accepts them, and each change."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

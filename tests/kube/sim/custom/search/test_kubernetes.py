@@ -1,7 +1,5 @@
 """Tests for the controllers of Kubernetes: the same search as for those of students."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import pytest

@@ -2,8 +2,6 @@
 run, and accepts the five controllers from which they are made.
 """
 
-from __future__ import annotations
-
 import secrets
 from contextlib import nullcontext
 from itertools import islice
