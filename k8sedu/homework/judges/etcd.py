@@ -15,6 +15,7 @@ Left out: clusters. A store's responses do not depend on the number of members.
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
+from functools import lru_cache
 from typing import Any, Literal, NamedTuple
 
 from k8sedu import etcd
@@ -36,7 +37,6 @@ from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.etcdserver.server import Server
 from k8sedu.homework.assignment.judging import Judge, all_of, choose_translation, shown
 from k8sedu.homework.judges.lines import text_of
-from k8sedu.homework.judges.simulation_cache import cache_in_memory
 from k8sedu.language import Words
 
 LINES_MAX = 100
@@ -115,7 +115,7 @@ def carry_out(lines: Iterable[str]) -> Story:
     return Story(tuple(steps), server)
 
 
-@cache_in_memory(maxsize=256)  # several judges check the same commands
+@lru_cache(maxsize=256)  # several judges check the same commands
 def _run_script(text: str, before: tuple[str, ...], after: tuple[str, ...]) -> Story | Words:
     """Run an answer between other clients' commands, or return why it cannot run."""
     if len(text) > CHARACTERS_MAX or text.count("\n") > LINES_MAX:

@@ -4,13 +4,13 @@ The views are imported inside the functions: they load slowly, and grading draws
 """
 
 from collections.abc import Mapping, Sequence
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from k8sedu import etcd
 from k8sedu.etcd.commands import parse
 from k8sedu.homework.judges import etcd as model
 from k8sedu.homework.judges.pictures import Picture, add_answer_rows
-from k8sedu.homework.judges.simulation_cache import cache_in_memory
 from k8sedu.language import Words, say
 
 if TYPE_CHECKING:
@@ -169,7 +169,7 @@ def _draw_pod_store(revision: int, read: str = "get /pods/ prefix") -> Scene:
     return _draw_trees(*puts, read)
 
 
-@cache_in_memory(maxsize=256)  # many students share a situation
+@lru_cache(maxsize=256)  # many students share a situation
 def _draw_trees(*lines: str) -> Scene:
     frame = etcd.run_commands(lines)[-1].frame
     assert frame is not None

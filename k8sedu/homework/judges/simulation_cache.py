@@ -12,7 +12,7 @@ Without a sandbox, the folder is not used.
 
 import json
 import shutil
-from collections import OrderedDict, defaultdict
+from collections import OrderedDict
 from collections.abc import Callable
 from contextlib import suppress
 from functools import lru_cache, wraps
@@ -20,7 +20,6 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
-from k8sedu.defaults import Defaults, get_defaults
 from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.language import language
@@ -77,8 +76,7 @@ def cache_simulation[**P, ResultT](
     def decorate(simulate: Callable[P, ResultT]) -> Callable[P, ResultT]:
         @wraps(simulate)
         def result_of(*args: P.args, **kwargs: P.kwargs) -> ResultT:
-            settings = (language(), get_defaults())
-            arguments = repr((simulate.__module__, simulate.__qualname__, settings, args, kwargs))
+            arguments = repr((simulate.__module__, simulate.__qualname__, language(), args, kwargs))
             key = sha256(arguments.encode(errors="replace")).hexdigest()
             result_json = _load_result(key)
             if result_json is None:
@@ -87,25 +85,6 @@ def cache_simulation[**P, ResultT](
                 _store_result(key, result_json)
             restored: ResultT = restore(json.loads(result_json))
             return restored
-
-        return result_of
-
-    return decorate
-
-
-def cache_in_memory[**P, ResultT](
-    maxsize: int,
-) -> Callable[[Callable[P, ResultT]], Callable[P, ResultT]]:
-    """Like `lru_cache`, for a function whose result depends on the default releases."""
-
-    def decorate(simulate: Callable[P, ResultT]) -> Callable[P, ResultT]:
-        caches: dict[Defaults, Callable[..., ResultT]] = defaultdict(
-            lambda: lru_cache(maxsize)(simulate)
-        )
-
-        @wraps(simulate)
-        def result_of(*args: P.args, **kwargs: P.kwargs) -> ResultT:
-            return caches[get_defaults()](*args, **kwargs)
 
         return result_of
 

@@ -9,6 +9,7 @@ Source: `k8sedu.kube.sim`.
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from functools import lru_cache
 from math import inf
 from typing import Any, NamedTuple
 
@@ -17,7 +18,6 @@ from k8sedu.homework.assignment.judging import Judge, choose_translation, shown
 from k8sedu.homework.judges.kubectl.sessions import read
 from k8sedu.homework.judges.kubectl.shops import CPU, NEIGHBOR_APP, NODES, App, Shop, shop_of
 from k8sedu.homework.judges.lines import text_of
-from k8sedu.homework.judges.simulation_cache import cache_in_memory
 from k8sedu.homework.judges.workloads.clusters import (
     ANY_SIZE,
     SECOND_US,
@@ -95,7 +95,7 @@ def _send_line(live: LiveCluster, line: Fault) -> bool:
     return live.cluster.recording.written > before
 
 
-@cache_in_memory(maxsize=16)  # several judges check the same session
+@lru_cache(maxsize=16)  # several judges check the same session
 def replay_repair(
     text: str,
     seed: int,

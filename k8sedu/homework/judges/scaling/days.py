@@ -10,13 +10,13 @@ Left out: Pods that fail, and nodes that are full.
 
 from collections.abc import Mapping
 from dataclasses import replace
+from functools import lru_cache
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.judging import Judge, choose_translation
 from k8sedu.homework.judges.manifests import Manifest, Simulated
 from k8sedu.homework.judges.scaling.scenes import DAY_S, day
-from k8sedu.homework.judges.simulation_cache import cache_in_memory
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -45,7 +45,7 @@ class Bill(NamedTuple):
     pod_minutes: float
 
 
-@cache_in_memory(maxsize=16)  # several judges check the same manifest
+@lru_cache(maxsize=16)  # several judges check the same manifest
 @short_lived()
 def simulate_day(text: str, load: str, requests: str, limit: str, start_s: int) -> Trace | str:
     """Simulate a day with an autoscaler's rule, or return a message if the rule cannot be

@@ -7,6 +7,7 @@ Left out: DNS, because the packets are sent to the Service's address.
 
 import re
 from collections.abc import Collection, Mapping, Sequence
+from functools import lru_cache
 from random import Random
 from typing import NamedTuple
 
@@ -14,7 +15,6 @@ from k8sedu.homework.assignment.judging import Judge
 from k8sedu.homework.judges.manifests import Manifest
 from k8sedu.homework.judges.pictures import Picture
 from k8sedu.homework.judges.services.pictures import draw_service
-from k8sedu.homework.judges.simulation_cache import cache_in_memory
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -132,7 +132,7 @@ class Trial(NamedTuple):
     walks: tuple[Walk, ...]
 
 
-@cache_in_memory(maxsize=32)  # several checks test the same Service
+@lru_cache(maxsize=32)  # several checks test the same Service
 def open_test_connections(service: str, other_manifests: str, mode: str) -> Trial:
     """Open connections from a client next to the Pods of the first node, each from a different
     port.

@@ -13,10 +13,10 @@ Left out: the kernel's own chains and the table filter, which `seen` includes.
 """
 
 from collections.abc import Sequence
+from functools import lru_cache
 from random import Random
 from typing import Any
 
-from k8sedu.homework.judges.simulation_cache import cache_in_memory
 from k8sedu.kube.api import manifest
 from k8sedu.kube.proxy.cluster import ProxyCluster
 from k8sedu.kube.proxy.iptables.chains import ChainWalker
@@ -52,7 +52,7 @@ spec: {clusterIP: 10.96.0.7, selector: {app: web}, ports: [{port: 80, targetPort
 """Three Pods behind one Service."""
 
 
-@cache_in_memory(maxsize=64)
+@lru_cache(maxsize=64)
 def load_proxy_cluster(text: str) -> ProxyCluster:
     """Create the cluster described by these manifests, and assign addresses. Do not modify the
     result, which is shared.
@@ -60,7 +60,7 @@ def load_proxy_cluster(text: str) -> ProxyCluster:
     return ProxyCluster(manifest.load(text))
 
 
-@cache_in_memory(maxsize=8)  # an exam sends many packets through the same rules
+@lru_cache(maxsize=8)  # an exam sends many packets through the same rules
 def _program_iptables(manifests: str, node: str) -> tuple[ProxyNode, Iptables]:
     proxy_node = load_proxy_cluster(manifests).node(node)
     mode = proxy_node.mode("iptables")
