@@ -19,15 +19,9 @@ from typing import Any, NamedTuple, cast
 
 from k8sedu.corrections import Correction
 from k8sedu.errors import K8sEduError
-from k8sedu.host.running_notebook import is_assignment_running, read_defaults_variable
+from k8sedu.host.running_notebook import read_defaults_variable
+from k8sedu.releases import ETCD, KUBERNETES
 
-KUBERNETES = "1.35"
-"""The default release of all Kubernetes components."""
-KUBERNETES_MINOR = int(KUBERNETES.partition(".")[2])
-KUBERNETES_BUILD = f"v{KUBERNETES}.6"
-"""The patch release that the API server and the kubelets report."""
-ETCD = "3.6.6"
-"""The default release of etcd."""
 OLDER_SETTING = "is_corrected"
 """The switch with which 0.8.0 chose between its own defaults and those of 0.7.0."""
 
@@ -85,8 +79,7 @@ def get_defaults() -> Defaults:
         return _chosen.defaults
     if version := read_defaults_variable():
         return find_defaults(version)
-    # Notebooks that students got before 0.8.0 do not choose their defaults, and cannot be updated.
-    return ORIGINAL if is_assignment_running() else CURRENT
+    return CURRENT
 
 
 def set_defaults(version: str) -> None:

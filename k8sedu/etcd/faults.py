@@ -9,7 +9,6 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from k8sedu.corrections import Correction
 from k8sedu.etcd import commands
 from k8sedu.etcd.api import TxnRequest, to_bytes
 from k8sedu.etcd.errors import UnhealthyError
@@ -64,16 +63,13 @@ _SENDER = re.compile(r"([^\W\d][\w.-]*)\s*[:：]\s*(.*)")
 @servers.crash.on("server", "client").does
 def crash(world: Cluster, *, node: str) -> Outcome:
     """Crash a member, which keeps its disk, or a client, which disappears silently."""
-    heeds_status = world.defaults.has(Correction.CRASH_IN_ANY_STATE)
     if node not in world.people:
         member = world.members[node]
-        # Before its correction, the model let a member that was down already save its database.
-        if member.status != "stopped" or not heeds_status:
+        if member.status != "stopped":
             member.write_database(now_us=world.now_us)
         return servers.crash.do(world, node=node)
     status = world.people[node].status
-    # Before its correction, the model could not crash a paused client.
-    if status == "stopped" or (status == "paused" and not heeds_status):
+    if status == "stopped":
         return shared.blame_status(status, wanted="stopped")
     world.people[node].crash()
     world.record("client_crash", node)
@@ -205,12 +201,9 @@ def _endangers_majority(world: Cluster, voters: Sequence[str], learners: Sequenc
     ]
     size = len(members.voters)
     release = world.members[leader.name].etcd.store.release
-    # Before its correction, the model knew this fix only for etcd 3.5.
-    knows_fix = world.defaults.has(Correction.ADD_WITH_MEMBER_DOWN) or release[:2] == (3, 5)
-    has_fix = release.adds_with_a_member_down and knows_fix
     # To add a member, older releases need all voters, and newer ones a majority of the new size.
     # To remove an active member, the remaining active ones must be a majority of the new size.
-    needed = majority(size + 1) if has_fix else size
+    needed = majority(size + 1) if release.adds_with_a_member_down else size
     adds = any(name not in members.members for name in (*voters, *learners))
     removes = any(name not in voters for name in active)
     return (adds and len(active) < needed) or (removes and len(active) - 1 < majority(size - 1))

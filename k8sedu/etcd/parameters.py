@@ -7,10 +7,8 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import (
     CURRENT,
-    ETCD,
     ORIGINAL,
     get_defaults,
     read_defaults,
@@ -35,6 +33,7 @@ from k8sedu.raft.parameters import (
     thaw_parameters,
 )
 from k8sedu.raft.scenario_settings import read_settings, write_settings
+from k8sedu.releases import ETCD
 from k8sedu.sim.faults import Fault, FaultError, check_faults
 from k8sedu.sim.network import Network
 from k8sedu.sim.scenario import Scenario
@@ -312,7 +311,7 @@ def write_scenario(parameters: Parameters, *, seed: int, name: str = "scenario")
     """Return the scenario that `read_scenario` converts to these parameters and this seed."""
     usual = _build_usual_parameters(parameters.defaults)
     # This setting selects the other defaults, so it is compared with what a reader would assume.
-    implied = ORIGINAL if parameters.legacy_requests else CURRENT
+    implied = CURRENT
     usual = usual._replace(defaults=implied.version)
     return write_settings(parameters, "etcd", seed=seed, name=name, defaults=usual)
 
@@ -320,7 +319,7 @@ def write_scenario(parameters: Parameters, *, seed: int, name: str = "scenario")
 def _build_usual_parameters(version: str) -> Parameters:
     """Return what a scenario need not state in a release of k8sedu."""
     defaults = read_defaults(version)
-    config = ETCD_CONFIG._replace(etcd_rules=defaults.has(Correction.ETCD_RAFT_RULES))
+    config = ETCD_CONFIG._replace(etcd_rules=True)
     return Parameters(config=config, release=defaults.etcd, defaults=defaults.version)
 
 

@@ -11,7 +11,6 @@ Left out: `WithProgressNotify`, which has the effect of a request for progress e
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import Defaults
 
 PING = "ping"
@@ -35,9 +34,8 @@ class WatchOptions(NamedTuple):
         >>> WatchOptions.of({"requires_leader": True}, CURRENT)
         WatchOptions(requires_leader=True, requests_progress=False)
         """
-        usual = not defaults.has(Correction.WATCH_OPTIONS)
         choices = (clients.get(name) for name in cls._fields)
-        return cls(*(usual if choice is None else bool(choice) for choice in choices))
+        return cls(*(False if choice is None else bool(choice) for choice in choices))
 
 
 def is_stream_command(command: str) -> bool:

@@ -1,17 +1,13 @@
-"""What k8sedu knows about the notebook that this process runs: its shell, its running cell, and
-whether it is homework, which decides its default releases.
+"""What k8sedu knows about the notebook that this process runs: its shell and its running cell.
 
 IPython promises only its `InteractiveShell`. Everything else, such as the `kernel` and the request
 that it is handling, differs between ipykernel, JupyterLite and Colab. Only this module reads it.
 """
 
 import builtins
-import re
 import sys
 from collections.abc import Callable
-from functools import lru_cache
 from pathlib import Path
-from types import FunctionType
 from typing import Any, Literal
 
 NOTEBOOK_PATHS = ("__vsc_ipynb_file__", "__session__")
@@ -91,26 +87,3 @@ def _read_request() -> dict[str, Any]:
 def read_defaults_variable() -> str:
     """Return the version of k8sedu that the grader asks for, or an empty string."""
     return getattr(builtins, DEFAULTS_VARIABLE, "")
-
-
-def is_assignment_running() -> bool:
-    """Return whether the main program has a student's seed, has imported the homework's `check`,
-    or is a notebook with graded cells.
-    """
-    names = getattr(sys.modules.get("__main__"), "__dict__", {})
-    if "STUDENT" in names and "SEED" in names:
-        return True
-    check = names.get("check")
-    if isinstance(check, FunctionType) and str(check.__module__).startswith("k8sedu.homework."):
-        return True
-    return any(_has_graded_cells(str(names[name])) for name in NOTEBOOK_PATHS if names.get(name))
-
-
-@lru_cache(maxsize=2)  # the answer must not change between two cells
-def _has_graded_cells(notebook_path: str) -> bool:
-    try:
-        content = Path(notebook_path).read_bytes()
-    except OSError, ValueError:
-        return False
-    # In the text of a cell, the quotes would be escaped.
-    return re.search(rb'"grade"\s*:\s*true', content) is not None

@@ -5,12 +5,13 @@ from pathlib import Path
 import pytest
 
 from k8sedu import etcd
-from k8sedu.defaults import ETCD, use_defaults
+from k8sedu.defaults import use_defaults
 from k8sedu.etcd.commands import parse
 from k8sedu.etcd.etcdserver.group import Group, MemoryDisk
 from k8sedu.etcd.inspection.datadir import load, members_in
 from k8sedu.etcd.releases import Release, ReleaseError
 from k8sedu.etcd.serving.live import LiveGroup
+from k8sedu.releases import ETCD
 from k8sedu.sim import scenario
 
 COMPACTED_DELETION = ["put a 1", "put a 2", "delete a", "put a 3", "compact 4"]

@@ -17,7 +17,6 @@ from k8sedu.borg.master.link_shards import Difference, LinkShard, divide_among_s
 from k8sedu.borg.master.reachability import Reachability
 from k8sedu.borg.sim.machines import Machines
 from k8sedu.borg.sim.masters import Masters
-from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.trace import Frozen, freeze
 
@@ -104,8 +103,7 @@ class Polls:
         self.news = all_differences
         for difference in all_differences:
             self._handle_difference(state, difference)
-        if self._defaults.has(Correction.UNREPORTED_TASKS):
-            self._propose_unreported_tasks(state)
+        self._propose_unreported_tasks(state)
 
     def give_up(self, now_ms: int) -> None:
         """Propose to mark the next unreachable machine as down, if the pause after the previous one

@@ -29,7 +29,6 @@ from k8sedu.borg.sim.polls import Polls
 from k8sedu.borg.sim.scheduling import SchedulerProcess
 from k8sedu.borg.sim.settings import Settings
 from k8sedu.borg.sim.users import RETRY_US, Users
-from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.host.memory_guard import check_memory
 from k8sedu.sim.faults import Fault
@@ -432,7 +431,7 @@ class World:
             self.scheduler_process.forget()
             self.estimates.begin()
             self.polls.begin()
-            if self.settings.reclamation and self.defaults.has(Correction.USAGE_AFTER_FAILOVER):
+            if self.settings.reclamation:
                 # Later rounds forward only changes, so a steady usage is reported only now.
                 self.estimates.record_usage(self.polls.news)
 

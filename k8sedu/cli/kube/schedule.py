@@ -21,13 +21,13 @@ from k8sedu.cli.kube.inputs import (
     validate_option,
 )
 from k8sedu.cli.options import json_file_option, language_option
-from k8sedu.defaults import KUBERNETES
 from k8sedu.host.files import read_text
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.host.progress import counting, doing
 from k8sedu.kube.api.reader import STANDARD, describe_invented, invent_nodes
 from k8sedu.kube.api.sources import STDIN, name_of
 from k8sedu.language import plural
+from k8sedu.releases import KUBERNETES
 
 if TYPE_CHECKING:
     from k8sedu.kube.api.objects import ApiObject

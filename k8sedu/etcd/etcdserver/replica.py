@@ -20,7 +20,6 @@ from collections.abc import Callable, Iterable
 from random import Random
 from typing import Any
 
-from k8sedu.corrections import Correction
 from k8sedu.etcd.api import (
     HashKVRequest,
     Header,
@@ -347,8 +346,7 @@ def proposal_target(node: Node) -> str | None:
 
 def drops_writes(node: Node, etcd: Server) -> bool:
     """Return whether a member refuses writes, because it is transferring leadership."""
-    is_transferring = node.role == "leader" and node.transferee is not None
-    return is_transferring and etcd.defaults.has(Correction.DROPPED_WRITES)
+    return node.role == "leader" and node.transferee is not None
 
 
 def follow_leadership(node: Node, lessor: Lessor, *, now_ms: int, election_ms: int) -> str:

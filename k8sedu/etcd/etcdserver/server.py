@@ -14,7 +14,6 @@ Left out: users and their permissions.
 from collections.abc import Callable
 from typing import Any
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import read_defaults
 from k8sedu.etcd.api import (
     AlarmRequest,
@@ -46,7 +45,7 @@ from k8sedu.etcd.api import (
 )
 from k8sedu.etcd.disk.schema import Checkpoints
 from k8sedu.etcd.errors import EtcdError, LeaseNotFoundError
-from k8sedu.etcd.store.lease import RETRY_MS, Lessor
+from k8sedu.etcd.store.lease import Lessor
 from k8sedu.etcd.store.mvcc import Store
 from k8sedu.etcd.store.quota import Quota
 from k8sedu.etcd.store.request_validation import check
@@ -98,7 +97,7 @@ class Server:
             is_primary=is_primary,
             checkpoints=lease_checkpoints,
             # A revocation is proposed again only when the first attempt must have timed out.
-            retry_ms=timeout_ms if self.defaults.has(Correction.EXPIRED_LEASES) else RETRY_MS,
+            retry_ms=timeout_ms,
             defaults=self.defaults.version,
         )
         self.store = Store(
@@ -170,10 +169,8 @@ class Server:
         """Return whether a request is a KeepAlive that cannot be answered yet. Its lease has run
         out, but survives if the leader changes before the revocation is committed.
         """
-        return (
-            isinstance(request, LeaseKeepAliveRequest)
-            and self.defaults.has(Correction.EXPIRED_LEASES)
-            and self.lessor.has_expired(request.ID, now_ms=now_ms)
+        return isinstance(request, LeaseKeepAliveRequest) and self.lessor.has_expired(
+            request.ID, now_ms=now_ms
         )
 
     def prepare(self, request: Any) -> Any:

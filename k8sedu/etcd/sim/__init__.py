@@ -307,7 +307,7 @@ def _build_cluster(
         agreement=Agreement() if checks else None,
         snapshot_count=parameters.snapshot_count,
         is_strict=parameters.strict_reconfig_check,
-        legacy_requests=parameters.legacy_requests,
+        legacy_requests=False,
         defaults=read_defaults(parameters.defaults),
         wire=Wire(parameters.network),
         seed=seed,

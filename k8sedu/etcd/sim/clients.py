@@ -17,7 +17,6 @@ from collections.abc import Callable
 from random import Random
 from typing import TYPE_CHECKING, Any
 
-from k8sedu.corrections import Correction
 from k8sedu.etcd.errors import NoLeaderError
 from k8sedu.etcd.parameters import Clients
 from k8sedu.etcd.sim.client_behavior import BEHAVIORS, Behavior
@@ -91,8 +90,7 @@ class Client:
         """Restart without any state."""
         self.status = "up"
         # Members identify connections by their numbers, so a new process must not reuse one.
-        keeps_count = self.world.defaults.has(Correction.REOPENED_WATCHES)
-        self._reset_state(connection=self.stream.connection if keeps_count else 0)
+        self._reset_state(connection=self.stream.connection)
         self.touch()
         self.start()
 

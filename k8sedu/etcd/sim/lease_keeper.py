@@ -52,7 +52,7 @@ class LeaseKeeper:
         self.unanswered: set[int] = set()
         self.renewals = 0
         """The number of KeepAlives so far."""
-        self.renews_forever = client.options.renews_forever or client.world.legacy_requests
+        self.renews_forever = client.options.renews_forever
 
     @property
     def ttls(self) -> dict[int, int]:

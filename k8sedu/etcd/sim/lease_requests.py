@@ -223,7 +223,7 @@ def _waits_for_leader(world: Environment, member: Member, sender: RequestSender)
     # A single member has no peer to forward to, and is not serving before its first election.
     # The grades of the assignment `core` depend on this refusal.
     is_starting_alone = len(world.members) == 1 and not member.known_leader and member.is_ready
-    return not (sender.is_renewal or is_starting_alone or world.legacy_requests)
+    return not (sender.is_renewal or is_starting_alone)
 
 
 def _forward_request(

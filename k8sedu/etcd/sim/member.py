@@ -19,7 +19,6 @@ Left out: the files of the WAL; members here only count its records (see `k8sedu
 from collections import deque
 from typing import Any, NamedTuple
 
-from k8sedu.corrections import Correction
 from k8sedu.etcd.etcdserver.replica import load_state, request_of, write_state
 from k8sedu.etcd.etcdserver.server import Server as StateMachine
 from k8sedu.etcd.run_frames import BATCH_US
@@ -260,7 +259,7 @@ class Member(Server):
     def doubts_leadership(self, now_us: int) -> bool:
         """Return whether a leader in a disk write must ask Raft before it renews a lease."""
         release = self.etcd.store.release
-        if release.trusts_recent_tick and self.etcd.defaults.has(Correction.STALLED_LEADER):
+        if release.trusts_recent_tick:
             # A disk write stops Raft's ticks, and etcd tolerates that for three heartbeats.
             return self.ticks_at(now_us) - self.node.now_ticks >= 3 * self.config.heartbeat_ticks
         return release.checks_leadership

@@ -12,7 +12,6 @@ a crash.
 import json
 from typing import TYPE_CHECKING, Any, Protocol
 
-from k8sedu.corrections import Correction
 from k8sedu.etcd import commands
 from k8sedu.etcd.agreement import watch_exactly_once
 from k8sedu.etcd.api import WatchCreateRequest
@@ -103,10 +102,8 @@ class WatchStream:
 
     def watch(self, line: str, source: RunningLine = NO_LINE) -> None:
         """Start a watch."""
-        number = len(self.watches) + 1
-        if self.client.world.defaults.has(Correction.REOPENED_WATCHES):
-            # A canceled watch leaves a gap, so the count could be the number of an open watch.
-            number = max(self.watches, default=0) + 1
+        # A canceled watch leaves a gap, so the count could be the number of an open watch.
+        number = max(self.watches, default=0) + 1
         self.watches[number] = Watch(commands.parse(line), source)
         if not self.member:
             self._open_connection(self.client.target)
@@ -120,8 +117,7 @@ class WatchStream:
         """End all watches."""
         self.client.post(str(self.connection), BYE, to=self.member or self.client.target)
         self.watches.clear()
-        if self.client.world.defaults.has(Correction.REOPENED_WATCHES):
-            self.member = ""
+        self.member = ""
 
     def move(self, why: str, *, to: str = "") -> None:
         """Switch to another member, where each watch continues from the first revision that it has

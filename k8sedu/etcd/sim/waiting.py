@@ -115,7 +115,7 @@ def take_forwarded_write(world: Environment, member: Member, message: Message, n
     if proposal_target(node) == node.id:
         ready = node.propose(message.context)
         world.carry_out(member, ready, cause, {**detail, "index": node.last_index})
-    elif node.role == "leader" or world.legacy_requests:
+    elif node.role == "leader":
         # Raft drops proposals during a transfer or after a removal; the request times out.
         world.carry_out(member, Ready(), cause, {**detail, "accepted": False})
     elif node.leader is None:
@@ -132,7 +132,7 @@ def sort_inbox(world: Environment, member: Member, races: Random) -> None:
     deferred_kinds = {"client_request"}
     # Forwarded writes have their own queue. After a pause, they race with the news of a new term:
     # if they win, they are lost with the old leader's log; otherwise they reach the new leader.
-    if _has_racing_writes(member) and not world.legacy_requests and races.choice((True, False)):
+    if _has_racing_writes(member) and races.choice((True, False)):
         deferred_kinds.add("propose")
     member.inbox = deque(sorted(member.inbox, key=lambda item: item[1].kind in deferred_kinds))
 
@@ -155,7 +155,7 @@ def read_locally(
     detail: dict[str, Any],
 ) -> None:
     """Answer a read from the member's own store, as soon as the member is ready."""
-    if member.is_ready or world.legacy_requests:
+    if member.is_ready:
         world.carry_out(member, Ready(), cause, detail)
         world.answer_read(member, request, asker)
     else:

@@ -13,7 +13,6 @@ import json
 from collections.abc import Sequence
 from typing import Any, Protocol
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import Defaults
 from k8sedu.etcd import commands
 from k8sedu.etcd.api import Header, WatchResponse
@@ -79,19 +78,18 @@ def take(
 
 def _is_outside_cluster(world: Environment, member: Member) -> bool:
     """A real member exits when it is removed, so no watch stays with it."""
-    is_outside = member.name not in member.node.membership.members
-    return is_outside and world.defaults.has(Correction.WATCH_OPTIONS)
+    return member.name not in member.node.membership.members
 
 
 def _refuses_connections(world: Environment, member: Member) -> bool:
-    return member.node.leader is None and world.defaults.has(Correction.WATCH_OPTIONS)
+    return member.node.leader is None
 
 
 def _has_lost_leader(world: Environment, member: Member, session: Stream | None) -> bool:
     """Return whether a member has lacked a leader for so long that it ends a connection."""
     if member.node.leader is not None:
         return False
-    if session is None or not world.defaults.has(Correction.WATCH_OPTIONS):
+    if session is None:
         return True
     # Reconnecting is costly, so etcd keeps a connection through an ordinary election. It looks once
     # per election timeout, and gives up at the third look in a row.

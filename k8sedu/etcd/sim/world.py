@@ -95,7 +95,7 @@ class Cluster(World):
         super().__init__({**members}, **raft)
         self.is_strict = is_strict
         """Whether membership changes that endanger the majority are refused."""
-        self.legacy_requests = legacy_requests
+        self.legacy_requests = False
         """Whether requests are handled as in k8sedu 0.6.0, to repeat a stored run."""
         self.defaults = defaults
         self.races = stream(self.seed, "races")
@@ -265,7 +265,7 @@ class Cluster(World):
     def _is_serializable(self, request: Any) -> bool:
         """Return whether a member answers a read without asking the leader."""
         if isinstance(request, TxnRequest):
-            return is_local(request) or self.legacy_requests
+            return is_local(request)
         return getattr(request, "serializable", True)
 
     def order(self, line: str, name: str | None) -> Outcome:
@@ -540,7 +540,7 @@ class Cluster(World):
         if member.node.leader not in (None, member.known_leader):
             member.known_leader = member.node.leader
             # Only the winner notes the time, so only its timeouts blame the previous leader.
-            if member.known_leader == member.name or self.legacy_requests:
+            if member.known_leader == member.name:
                 member.elected_us = self.now_us
         lessor = member.etcd.lessor
         election_ms = member.config.election_ticks_min * member.tick_us // 1000

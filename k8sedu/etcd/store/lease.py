@@ -19,7 +19,6 @@ from heapq import heappop, heappush
 from math import ceil, trunc
 from typing import NamedTuple, Protocol
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import read_defaults
 from k8sedu.etcd.errors import LeaseExistsError, LeaseNotFoundError, LeaseTTLTooLargeError
 
@@ -276,8 +275,6 @@ class Lessor:
         if countdown.expiry_ms is None:
             return countdown.remaining_ttl_s
         remaining_ms = countdown.expiry_ms - now_ms
-        if not self.defaults.has(Correction.EXPIRED_LEASES):
-            return remaining_ms // 1000
         # Go rounds toward zero, so a lease that has just run out has 0 s, and not -1 for "gone".
         return trunc(remaining_ms / 1000)
 

@@ -21,7 +21,6 @@ from json import encoder
 from json.encoder import encode_basestring
 from typing import Any, cast
 
-from k8sedu.defaults import ETCD
 from k8sedu.etcd.api import (
     Compare,
     DeleteRangeRequest,
@@ -36,6 +35,7 @@ from k8sedu.kube.api.fields import Value, shallow
 from k8sedu.kube.api.kinds import registry_key
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.releases import ETCD
 
 MAX_PAST_VERSIONS = 4096
 """Number of older object versions that are cached until all watches have received them; the real

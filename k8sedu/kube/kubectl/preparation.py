@@ -14,8 +14,6 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.dumps import is_down, is_exported, reduce_dump
 from k8sedu.kube.api.fields import plain
@@ -90,11 +88,7 @@ def _collect_files(manifests: object, reader: Reader) -> dict[str, str]:
 
 
 def _read_source(source: object, warn: Callable[[str], object]) -> Iterator[tuple[str, str]]:
-    if (
-        isinstance(source, Pod)
-        and _has_own_placement(source)
-        and get_defaults().has(Correction.OWN_PLACEMENT)
-    ):
+    if isinstance(source, Pod) and _has_own_placement(source):
         yield "", _to_json_lines(_write_manifests(source))
     elif isinstance(source, ApiObject):
         yield "", _to_json_lines([source])

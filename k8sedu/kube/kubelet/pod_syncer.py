@@ -33,7 +33,6 @@ class PodSyncer:
         statuses: the manager that stores the status.
         generator: the generator of the status.
         is_brief: whether to skip probes whose results are known and change nothing.
-        keeps_timeouts: False only for runs of earlier releases; see `Correction.PROBE_TIMEOUTS`.
     """
 
     def __init__(
@@ -45,15 +44,12 @@ class PodSyncer:
         statuses: StatusManager,
         generator: StatusGenerator,
         is_brief: bool,
-        keeps_timeouts: bool = True,
     ) -> None:
         self.statuses = statuses
         self.generator = generator
         self.containers = KubeRuntimeManager(runtime, random)
         stored_statuses = (*pod.status.container_statuses, *pod.status.init_container_statuses)
-        self.probers = ProberManager(
-            runtime, random, is_brief=is_brief, keeps_timeouts=keeps_timeouts, known=stored_statuses
-        )
+        self.probers = ProberManager(runtime, random, is_brief=is_brief, known=stored_statuses)
 
     def observe(
         self, pod: Pod, seen: Observed, now_ms: int, *, is_terminal: bool = False

@@ -79,7 +79,6 @@ class PodWorkers:
         host_ip: the address of the node.
         list_ms: the offset within each second at which the kubelet lists the containers.
         is_brief: whether to skip probes that change nothing.
-        keeps_timeouts: False only for runs of earlier releases; see `Correction.PROBE_TIMEOUTS`.
         list_every_ms: the time between two such lists.
         files: the files that containers write and read; shared by the nodes of a cluster.
         disk: the size of the disk; empty for no limit.
@@ -96,7 +95,6 @@ class PodWorkers:
         host_ip: str = "",
         list_ms: int = 0,
         is_brief: bool = True,
-        keeps_timeouts: bool = True,
         list_every_ms: int = LIST_MS,
         files: Files | None = None,
         disk: str = "",
@@ -122,7 +120,6 @@ class PodWorkers:
             compare_ms=list_ms,
             list_every_ms=list_every_ms,
             is_brief=is_brief,
-            keeps_timeouts=keeps_timeouts,
             most_wait_ms=most_wait_ms,
         )
         self._queue = WorkQueue()

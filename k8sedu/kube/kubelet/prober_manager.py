@@ -26,7 +26,6 @@ class ProberManager:
         runtime: the container runtime, which runs the probes.
         random: the random generator that determines which probe runs first if two are due at once.
         is_brief: whether to skip probes whose results are known and change nothing.
-        keeps_timeouts: False only for runs of earlier releases; see `Correction.PROBE_TIMEOUTS`.
         known: containers that were running before this kubelet started; they keep their previous
             probe results until they are probed again.
     """
@@ -37,13 +36,11 @@ class ProberManager:
         random: Random,
         *,
         is_brief: bool = False,
-        keeps_timeouts: bool = True,
         known: Iterable[ContainerStatus] = (),
     ) -> None:
         self.runtime = runtime
         self.random = random
         self.is_brief = is_brief
-        self.keeps_timeouts = keeps_timeouts
         running = {record.id for record in runtime.seen.running}
         self.known = {status.name: status for status in known if status.container_id in running}
         """Name → the earlier status of a container, until `add` hands it to the probers."""
@@ -150,7 +147,7 @@ class ProberManager:
         if self.is_brief:
             for prober in self.probers.values():
                 # A probe that has been sent has no predicted result, but a deadline.
-                if not (prober.is_waiting and self.keeps_timeouts):
+                if not prober.is_waiting:
                     prober.stir(now_ms)
 
     def _run_probe(

@@ -80,7 +80,6 @@ class PodWorker:
         host_ip: the address of the node.
         is_brief: whether to skip probes whose results are known and change nothing, which saves
             most of the work.
-        keeps_timeouts: False only for runs of earlier releases; see `Correction.PROBE_TIMEOUTS`.
         list_every_ms: the time between two lists.
         most_wait_ms: the longest wait for the next sync after a failure, even if the back-off of a
             container lasts longer. Kubernetes up to 1.34 waits for ten seconds, so its status shows
@@ -99,7 +98,6 @@ class PodWorker:
         pod_ip: str = "",
         host_ip: str = "",
         is_brief: bool = False,
-        keeps_timeouts: bool = True,
         list_every_ms: int = LIST_MS,
         most_wait_ms: int = RESYNC_MS,
     ) -> None:
@@ -122,7 +120,6 @@ class PodWorker:
             statuses=StatusManager(pod.status, reconcile_ms=compare_ms),
             generator=StatusGenerator(pod_ip, host_ip),
             is_brief=is_brief,
-            keeps_timeouts=keeps_timeouts,
         )
         self.job: Sync | Killing | Mounting | None = None
         self._settled_inputs: tuple[object, ...] = ()

@@ -15,7 +15,6 @@ from collections.abc import Mapping
 from ipaddress import ip_address
 from typing import Literal, NamedTuple
 
-from k8sedu.corrections import Correction
 from k8sedu.kube.api.matching.network_policy import Decision, NetworkPolicies, Party
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.service import Service
@@ -140,8 +139,7 @@ def _find_machine(ip: str, request: RequestContext) -> Machine | None:
     if ip_address(ip).is_loopback:
         return request.cluster.machines.get(request.client.node)
     own_machine = request.cluster.machines.get(request.client.node)
-    is_own_bridge = own_machine is not None and ip == own_machine.gateway
-    if is_own_bridge and request.cluster.defaults.has(Correction.OWN_BRIDGE):
+    if own_machine is not None and ip == own_machine.gateway:  # the node's own bridge
         return own_machine
     return request.cluster.machine_at(ip)
 

@@ -19,7 +19,6 @@ from itertools import cycle
 from random import Random
 from typing import NamedTuple
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.kube.api import selectors
@@ -142,8 +141,7 @@ class ProxyCluster:
             (service.namespace, service.name): service
             for service in _assign_service_addresses(services, self.service_cidr, seed)
         }
-        if self.defaults.has(Correction.TOPOLOGY_HINTS):
-            nodes = [fill_in_size(node) for node in nodes]
+        nodes = [fill_in_size(node) for node in nodes]
         self.nodes = {node.name: node for node in nodes}
         self.slices = (
             *(with_defaults(item) for item in items if isinstance(item, EndpointSlice)),

@@ -29,9 +29,10 @@ from ipaddress import (
 )
 from typing import Any, Literal, Self
 
-from k8sedu.defaults import KUBERNETES, get_defaults
+from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import settings_class
+from k8sedu.releases import KUBERNETES
 
 type Address = IPv4Address | IPv6Address
 type Network = IPv4Network | IPv6Network

@@ -13,8 +13,8 @@ from collections.abc import Iterable
 from hashlib import sha256
 from typing import Any
 
-from k8sedu.defaults import KUBERNETES_BUILD, KUBERNETES_MINOR
 from k8sedu.kube.apiserver.resources import SUBRESOURCES, Catalog, Resource
+from k8sedu.releases import KUBERNETES_BUILD, KUBERNETES_MINOR
 
 AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 VERSION = {

@@ -16,7 +16,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import Any
 
-from k8sedu.defaults import KUBERNETES_BUILD
 from k8sedu.etcd.wire.protobuf import encode_bytes
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.patches import UNIONS, merge_key
@@ -24,6 +23,7 @@ from k8sedu.kube.api.schema.table import DEFAULT_RELEASE, fields, kinds
 from k8sedu.kube.apiserver.resources import Catalog, Resource
 from k8sedu.kube.rest.explained import describe_api_field
 from k8sedu.kube.rest.protobuf import messages
+from k8sedu.releases import KUBERNETES_BUILD
 
 Document = dict[str, Any]
 REQUIRED: Mapping[str, str] = {

@@ -14,9 +14,9 @@ Source: kubernetes, pkg/scheduler/framework/types.go (FitError), schedule_one.go
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.scheduler.releases import has, minor
+from k8sedu.releases import KUBERNETES
 
 NO_NODES = "no nodes available to schedule pods"
 NOTE_LENGTH_LIMIT = 1024

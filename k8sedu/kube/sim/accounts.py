@@ -5,7 +5,6 @@ their real cluster may have the account anyway. So a missing account is assumed 
 frames say so. Only an account that was deleted in this run is certainly missing.
 """
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import Defaults
 from k8sedu.kube.api.objects.cluster import ServiceAccount
 from k8sedu.kube.api.objects.pod import Pod
@@ -27,7 +26,6 @@ class Accounts:
         self.assumed: tuple[str, ...] = ()
         """The keys of the missing accounts with which Pods were admitted."""
         self._deleted: set[str] = set()
-        self._refuses_deleted = defaults.has(Correction.DELETED_ACCOUNTS)
 
     def admit(self, lookup: Lookup, write: Write) -> None:
         """Take note of a write.
@@ -37,7 +35,7 @@ class Accounts:
         """
         subject = write.object
         if isinstance(subject, ServiceAccount):
-            if write.operation == "DELETE" and self._refuses_deleted:
+            if write.operation == "DELETE":
                 self._deleted.add(subject.key)
             self.assumed = tuple(key for key in self.assumed if key != subject.key)
         elif isinstance(subject, Pod) and write.operation == "CREATE":

@@ -18,7 +18,6 @@ from collections.abc import Callable, Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import CURRENT, Defaults, read_stored_defaults
 from k8sedu.kube.sim.invariant_scopes import SCOPES, find_scaled_deployment, sum_sets
 from k8sedu.language import Words
@@ -250,12 +249,11 @@ def broken_by(
     step: Step, before: Frozen, after: Frozen, *, defaults: Defaults = CURRENT
 ) -> Violation | None:
     """Return the first invariant that a step violates; O(Pods)."""
-    is_scoped = defaults.has(Correction.OWN_PROMISES)
-    for name, invariant in (INVARIANTS if is_scoped else _UNSCOPED).items():
+    for name, invariant in INVARIANTS.items():
         message = invariant.predicate(step, before, after)
         if not message:
             continue
-        binds = SCOPES.get(name) if is_scoped else None
+        binds = SCOPES.get(name)
         if binds is None or binds(step, before, after):
             return Violation(name, message, step.index)
     return None

@@ -9,7 +9,6 @@ containers keep running, but are not managed.
 from collections.abc import Mapping, Sequence
 from typing import Any, Protocol
 
-from k8sedu.corrections import Correction
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.api.pod_resources import whole
@@ -110,7 +109,6 @@ class Kubelet:
             disk=DISK,
             host_ip=node_ip(number),
             list_ms=rng.randrange(list_ms),
-            keeps_timeouts=cluster.defaults.has(Correction.PROBE_TIMEOUTS),
             list_every_ms=list_ms,
             files=disks.files,
             most_wait_ms=RETRY_MS if cluster.settings.has_detailed_nodes else RESYNC_MS,

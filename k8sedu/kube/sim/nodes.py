@@ -4,12 +4,13 @@ from collections.abc import Collection, Mapping
 from hashlib import md5
 from typing import Any, Literal
 
-from k8sedu.defaults import KUBERNETES_BUILD, get_defaults
+from k8sedu.defaults import get_defaults
 from k8sedu.kube.api import times
 from k8sedu.kube.api.objects import Node
 from k8sedu.kube.api.objects.meta import Condition
 from k8sedu.kube.api.reader import AMOUNTS, plain_node
 from k8sedu.kube.proxy.settings import ProxySettings
+from k8sedu.releases import KUBERNETES_BUILD
 
 type NodeEvent = tuple[Literal["Normal", "Warning"], str, str]
 """The type, reason and message of an event about a node."""

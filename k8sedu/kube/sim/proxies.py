@@ -15,7 +15,6 @@ from itertools import chain
 from random import Random
 from typing import Any, Literal, Protocol, cast
 
-from k8sedu.corrections import Correction
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects import EndpointSlice, Node, Service
 from k8sedu.kube.apiserver.server import ApiServer
@@ -148,7 +147,7 @@ class Proxy:
         with suppress(ApiError):
             self.tracker.put(self.read_node())
             self.routes.sync(self.tracker, self.tracker.take())
-        if self.cluster.defaults.has(Correction.NODE_LABELS) and not self._watches_node:
+        if not self._watches_node:
             self._watches_node = True
             name = f"{Proxies.name}/{self.name}"
             self.cluster.listen(name, self._check_zone, (Node,), stream(self.cluster.seed, name))

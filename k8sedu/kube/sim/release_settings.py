@@ -8,7 +8,6 @@ from collections.abc import Mapping
 from typing import Any
 
 from k8sedu.defaults import (
-    KUBERNETES,
     OLDER_SETTING,
     ORIGINAL,
     read_defaults,
@@ -17,6 +16,7 @@ from k8sedu.defaults import (
     write_stored_defaults,
 )
 from k8sedu.kube.scheduler.releases import ReleaseError, minor
+from k8sedu.releases import KUBERNETES
 from k8sedu.sim.settings import SimulationError, expect
 
 

@@ -9,7 +9,6 @@ from collections import Counter
 from itertools import repeat
 from typing import Any, cast
 
-from k8sedu.corrections import Correction
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects import (
     CSINode,
@@ -95,8 +94,7 @@ class Scheduler(SchedulerClient):
         """List all objects and start scheduling."""
         self.works = True
         server: Any = self.connection
-        owners = OTHER_OWNERS if self.cluster.defaults.has(Correction.DEFAULT_SPREADING) else ()
-        kinds = dict.fromkeys((*self.watched, *owners))
+        kinds = dict.fromkeys((*self.watched, *OTHER_OWNERS))
         self.informers = {kind: Informer(cast(ApiServer, server), kind) for kind in kinds}
         for informer in self.informers.values():
             informer.handlers += [self.connection.hear, self.loop.hear]

@@ -6,13 +6,13 @@ This module does not import the simulation, so views and labs can read the same 
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.sim.errors import ClusterError
 from k8sedu.kube.sim.release_settings import read_release, read_stored_releases, resolve_releases
 from k8sedu.language import inflect
 from k8sedu.limits import DURATION, HEARTBEATS, HOUR_MS, NODES
 from k8sedu.loading.settings_classes import settings_class
+from k8sedu.releases import KUBERNETES
 from k8sedu.sim.settings import Reader, choice, positive, read_version, switch, whole_number_rule
 
 MAX_NODES = NODES.most

@@ -11,7 +11,6 @@ Left out: differences between the rules of two nodes, and the uneven shares that
 
 from typing import Any, NamedTuple, Protocol
 
-from k8sedu.corrections import Correction
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.customers.curves import Load
 from k8sedu.kube.kubelet.observed import ContainerRecord
@@ -80,15 +79,13 @@ class Traffic:
         """Count the requests of the last second."""
         self._ticks += 1
         is_report_due = self._ticks * TICK_MS % REPORT_INTERVAL_MS == 0
-        has_backlogs = self.cluster.defaults.has(Correction.AVERAGED_QUEUES)
-        totals = self._serve_at_each_pod() if has_backlogs else self._serve_from_shared_backlog()
+        totals = self._serve_at_each_pod()
         for service, (queue, backends) in totals.items():
             stream = self.streams[service] = self.streams[service]._replace(queue=queue)
             if is_report_due:
                 per_s = stream.load.per_s(self.cluster.now_ms - stream.began_ms)
                 detail = describe_traffic(service, per_s, queue, backends)
-                if has_backlogs:
-                    detail |= self._backlogs.tallies[service].take_causes()
+                detail |= self._backlogs.tallies[service].take_causes()
                 self.cluster.recording.note("traffic", self.name, **detail)
         self.cluster.later(TICK_MS * 1_000, self._tick)
 

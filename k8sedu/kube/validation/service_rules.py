@@ -7,8 +7,6 @@ Left out: rules for dual-stack addresses.
 from collections.abc import Iterator, Sequence
 from typing import cast
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import read_defaults
 from k8sedu.kube.api import names
 from k8sedu.kube.api.errors import Problem, duplicate, forbidden, invalid, required, unsupported
 from k8sedu.kube.api.objects import ApiObject, Service, ServiceSpec
@@ -60,8 +58,7 @@ def validate_distribution(item: ApiObject, *, defaults: str | None = None) -> Pr
     distribution = item.spec.traffic_distribution if isinstance(item, Service) else None
     if distribution is None or distribution in DISTRIBUTIONS:
         return
-    if read_defaults(defaults).has(Correction.DISTRIBUTION_CHECK):
-        yield unsupported("spec.trafficDistribution", distribution, DISTRIBUTIONS)
+    yield unsupported("spec.trafficDistribution", distribution, DISTRIBUTIONS)
 
 
 def _validate_external_access(spec: ServiceSpec) -> Problems:

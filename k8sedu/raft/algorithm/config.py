@@ -9,7 +9,6 @@ embed/config.go and etcd-io/raft Config (`ElectionTick`, `PreVote`, `CheckQuorum
 
 from typing import NamedTuple
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import settings_class
@@ -84,12 +83,8 @@ class Config(NamedTuple):
         """
         defaults = get_defaults()
         series = release or defaults.etcd
-        has_etcd_rules = defaults.has(Correction.ETCD_RAFT_RULES)
-        if has_etcd_rules:
-            series = ".".join(str(series).split(".")[:2])
-        return ETCD_CONFIG._replace(
-            pre_vote=series not in ("3.2", "3.3", "3.4"), etcd_rules=has_etcd_rules
-        )
+        series = ".".join(str(series).split(".")[:2])
+        return ETCD_CONFIG._replace(pre_vote=series not in ("3.2", "3.3", "3.4"), etcd_rules=True)
 
     def checked(self) -> Config:
         """Return this configuration if it is valid.

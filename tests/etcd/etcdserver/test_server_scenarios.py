@@ -6,12 +6,12 @@ from typing import Any
 
 import pytest
 
-from k8sedu.defaults import ETCD
 from k8sedu.etcd import api
 from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.etcdserver.server import Server
 from k8sedu.etcd.etcdserver.transcript import comparable
 from k8sedu.etcd.wire.json_form import from_json, to_json
+from k8sedu.releases import ETCD
 
 NAMES = {"put": api.PutRequest, "range": api.RangeRequest, "delete": api.DeleteRangeRequest}
 OTHERS = {

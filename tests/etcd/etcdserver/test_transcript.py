@@ -3,8 +3,8 @@ from pathlib import Path
 
 import pytest
 
-from k8sedu.defaults import ETCD
 from k8sedu.etcd.etcdserver.transcript import FORMAT, TranscriptError, comparable, replay
+from k8sedu.releases import ETCD
 
 
 @pytest.mark.conformance("etcd/transcripts/*.jsonl")

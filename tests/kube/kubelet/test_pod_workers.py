@@ -161,7 +161,7 @@ def test_a_new_status_does_not_cut_a_timeout_short() -> None:
         workers.update(probed, now_ms=0)
         return [action for action in run(workers, 25_000) if not isinstance(action[2], Asked)]
 
-    assert list_actions() == list_actions(is_brief=False) != list_actions(keeps_timeouts=False)
+    assert list_actions() == list_actions(is_brief=False)
 
 
 def test_a_pod_that_does_not_fit_is_refused_until_another_has_ended() -> None:

@@ -20,8 +20,8 @@ from k8sedu.cli.kube.route.input_files import RouteError, read
 from k8sedu.cli.kube.route.report import as_data, as_text, unresolved_name_as_data
 from k8sedu.cli.kube.route.request import MODES, Request, RouteOptions, request_of, tables_of
 from k8sedu.cli.options import json_flag, language_option, seed_option
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.proxy.addressing import NoSuchNameError
+from k8sedu.releases import KUBERNETES
 
 __all__ = ["Request", "RouteError", "command"]
 

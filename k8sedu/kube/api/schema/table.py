@@ -13,7 +13,7 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from k8sedu.defaults import KUBERNETES_MINOR
+from k8sedu.releases import KUBERNETES_MINOR
 
 FIRST = 22
 """The first release in the list, 1.22."""

@@ -11,8 +11,6 @@ Left out: concurrency; the pods of one batch are created one after the other.
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Literal
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.kube.api.errors import ApiError, ConflictError, NotFoundError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
@@ -34,7 +32,6 @@ class PodControl:
         self.server = server
         self.events = events
         self.expectations = Expectations()
-        self._awaits_failed_batch = get_defaults().has(Correction.FAILED_BATCH)
         self.burst: int | None = None
         """The most Pods that one sync creates or deletes, if the controller's client is rate
         limited. The watch events of these Pods start the next sync.
@@ -61,8 +58,7 @@ class PodControl:
                     yield action
             except ApiError:
                 # The watch reports every created Pod, including those of the failed batch.
-                awaited_count = created_count if self._awaits_failed_batch else start
-                self.expectations.observe_creation(owner.key, len(pods) - awaited_count)
+                self.expectations.observe_creation(owner.key, len(pods) - created_count)
                 raise
             start += size
 

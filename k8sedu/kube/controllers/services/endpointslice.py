@@ -15,7 +15,6 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import islice
 from typing import Any, NamedTuple
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import Defaults, get_defaults
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.cluster import Node
@@ -41,7 +40,7 @@ from k8sedu.kube.controllers.services.slice_packing import (
     pack,
     ports_key,
 )
-from k8sedu.kube.controllers.services.topology_hints import add_hints, add_uncorrected_hints
+from k8sedu.kube.controllers.services.topology_hints import add_hints
 
 SERVICE_NAME = "kubernetes.io/service-name"
 MANAGED_BY = "endpointslice.kubernetes.io/managed-by"
@@ -222,11 +221,6 @@ def draft_slices(
             endpoint = endpoint_of(pod, service, family, nodes.get(pod.spec.node_name))
             _, group = groups.setdefault(ports_key(ports), (ports, []))
             group.append(endpoint)
-    if not (defaults or get_defaults()).has(Correction.TOPOLOGY_HINTS):
-        return {
-            key: Draft(family, ports, tuple(add_uncorrected_hints(service, group, nodes.values())))
-            for key, (ports, group) in groups.items()
-        }
     # The zones share all endpoints of the Service, whatever their ports.
     endpoints = [endpoint for _, group in groups.values() for endpoint in group]
     hinted = iter(add_hints(service, endpoints, nodes.values()))

@@ -30,8 +30,6 @@ from operator import attrgetter
 from pathlib import Path
 from typing import cast
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.api.used_fields import warn_about_ignored
 from k8sedu.kube.kubelet.behavior_language import read_scenario
@@ -141,7 +139,6 @@ def simulate(
     parameters |= {name: text for name, text in (("disk", disk), ("settings", settings)) if text}
     # A queue can delay any probe, so no result is known in advance.
     has_requests = any(fault.kind == "send" for fault in sorted_faults)
-    needs_all_probes = has_requests and get_defaults().has(Correction.PROBES_UNDER_LOAD)
     recorder = Recorder(SYSTEM, seed=cast("int", seed), parameters=parameters, frames=frames)
     run = NodeRun(
         pods,
@@ -151,12 +148,11 @@ def simulate(
         recorder=recorder,
         files=files,
         settings=read_settings(settings),
-        is_brief=not (all_probes or needs_all_probes),
+        is_brief=not (all_probes or has_requests),
     )
     _create_initial_pods(run, sorted_faults)
-    if get_defaults().has(Correction.IGNORED_FIELDS):
-        oversized = find_oversized(pods.values(), run.state.pictures, memory=memory, disk=disk)
-        warn_about_ignored([*FIELDS.find_ignored(pods.values()), *oversized])
+    oversized = find_oversized(pods.values(), run.state.pictures, memory=memory, disk=disk)
+    warn_about_ignored([*FIELDS.find_ignored(pods.values()), *oversized])
     run.recording.note("start", "")
     with recorder.running(round(duration_s * 1e6), lambda: run.state.now_ms * 1_000):
         run.go_on(sorted_faults, until_ms=round(duration_s * 1_000))

@@ -5,7 +5,6 @@ one.
 from functools import partial
 from shlex import split
 
-from k8sedu.corrections import Correction
 from k8sedu.defaults import get_defaults
 from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.sim.api_link import ApiLink, usual_behavior
@@ -55,7 +54,7 @@ class NodeActions:
             return refuse("exists")
         pod_ip = f"10.244.1.{list(state.pods).index(name) + 2}"
         # A Pod that is created again has only its name in common with the earlier one.
-        if name in self._created and self._defaults.has(Correction.RECREATED_POD):
+        if name in self._created:
             pod_ip = self.api.take_address()
             state.workers.release_gone(pod.metadata.uid)
         self._created.add(name)
@@ -137,8 +136,7 @@ class NodeActions:
         worker, container = state.container(target)
         if not state.is_running(worker, container):
             return refuse("not_running")
-        reaches_pod = self._defaults.has(Correction.EXEC_REACHES_POD)
-        fetch = partial(fetch_on_node, state) if reaches_pod else None
+        fetch = partial(fetch_on_node, state)
         # People write `--` before the command, as `kubectl exec` requires.
         words = split(command.removeprefix("-- "))
         output = state.workers.execute(

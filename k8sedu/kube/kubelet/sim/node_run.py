@@ -4,8 +4,6 @@ and applies the faults.
 
 from collections.abc import Mapping
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.kubelet.behavior_language import Scenario
 from k8sedu.kube.kubelet.faults import FAULTS, NODE_NAME
@@ -58,7 +56,6 @@ class NodeRun:
             host_ip="192.168.10.11",
             list_ms=rng.randrange(1_000),
             is_brief=is_brief,
-            keeps_timeouts=get_defaults().has(Correction.PROBE_TIMEOUTS),
             files=files,
             disk=disk,
             settings=settings,

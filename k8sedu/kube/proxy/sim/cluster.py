@@ -18,8 +18,6 @@ from typing import Any, cast
 import simpy
 from simpy.events import NORMAL, URGENT
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import read_defaults
 from k8sedu.kube.api.errors import AlreadyExistsError
 from k8sedu.kube.api.objects import Namespace, ObjectMeta, Pod, Service
 from k8sedu.kube.controllers.registry import CONTROLLERS
@@ -34,7 +32,6 @@ from k8sedu.kube.proxy.sim.service import (
     GATE,
     make_room,
     parse_pod_number,
-    reduce_to_uncorrected,
     web_pod,
     web_service,
 )
@@ -83,8 +80,6 @@ class ServiceCluster(Cluster):
         self.objects = objects
         self.chooser = chooser
         """The user's balancer, if the run has one."""
-        if not read_defaults(given.defaults).has(Correction.OWN_SERVICE):
-            objects = reduce_to_uncorrected(objects)
         default_policy = "Cluster" if given.outside_per_s else ""
         self.service = web_service(
             self.protocol,

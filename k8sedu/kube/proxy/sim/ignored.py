@@ -7,8 +7,6 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import read_defaults
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.dumps import REFERENCES, is_exported
 from k8sedu.kube.api.matching.network_policy import NetworkPolicies
@@ -259,8 +257,6 @@ class InputCheck:
         preference = read_preference(self.service)
         if not preference:
             return ""
-        if not read_defaults(self.settings.defaults).has(Correction.OWN_SERVICE):
-            return "the model of k8sedu 0.7.0"
         if self.settings.mode == "userspace":
             return "userspace mode"
         since = "1.34" if preference == "PreferSameNode" else "1.31"

@@ -7,8 +7,6 @@ because no EndpointSlice lists them. The module `ignored` warns about everything
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import read_defaults
 from k8sedu.kube.api.dumps import strip_server_fields
 from k8sedu.kube.api.objects import Node, ObjectMeta, Pod, Service
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -76,7 +74,7 @@ def _check_service(service: Service, settings: RunSettings) -> None:
             " LoadBalancer for outside_per_s"
         )
     labels = sorted(service.labels.keys() & OTHER_PROXY_LABELS)
-    if labels and read_defaults(settings.defaults).has(Correction.OWN_SERVICE):
+    if labels:
         raise ProxyRunError(
             f"kube-proxy ignores the Service {service.name}, because it has the label {labels[0]};"
             " remove the label, or use kube.simulate"

@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Sequence
 from functools import partial
 
-from k8sedu.corrections import Correction
 from k8sedu.kube.api.conditions import is_true
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
@@ -245,12 +244,11 @@ class PodActions:
         regular_pods = [pod for pod in active_pods if pod.name not in surge]
         # The extra Pod of a rollout does not count if it is about to take an old one's place.
         keeps_old_pod = any(pod.metadata.uid in self._old_uids for pod in regular_pods[:count])
-        if keeps_old_pod if self._is_exact else count:
+        if keeps_old_pod:
             active_pods = regular_pods
         for pod in reversed(active_pods[count:]):
             self.delete(pod)
-            if self._heeds_rollouts:
-                self._surplus_uids.add(pod.metadata.uid)
+            self._surplus_uids.add(pod.metadata.uid)
         for _ in range(count - len(active_pods)):
             self.start(self.cluster.next_name())
         return no_effect("same_size") if count == len(active_pods) else None
@@ -258,24 +256,12 @@ class PodActions:
     def _list_active_pods(self) -> list[Pod]:
         """Return the Pods that are neither deleted nor dead."""
         pods = [pod for pod in self.pods() if not pod.metadata.deletion_timestamp]
-        if not self._is_exact:
-            return pods
         # A Pod that has crashed at this instant still has the phase Running.
         return [pod for pod in pods if pod.status.phase != "Running" or not self._is_gone(pod.name)]
 
-    @property
-    def _is_exact(self) -> bool:
-        return self.cluster.defaults.has(Correction.EXACT_SCALE)
-
-    @property
-    def _heeds_rollouts(self) -> bool:
-        return self.cluster.defaults.has(Correction.OVERLAPPING_ROLLOUTS)
-
     def _list_surge(self) -> list[str]:
-        """Return the new Pods for which rollouts are waiting. Release 0.7.0 took no notice of
-        them, so overlapping lines left the wrong number of Pods.
-        """
-        lines = self.cluster.script.records if self._heeds_rollouts else ()
+        """Return the new Pods for which rollouts are waiting."""
+        lines = self.cluster.script.records
         return [
             line.outcomes[-1][1].values.pod for line in lines if line.reason == "new_pod_unready"
         ]
@@ -301,19 +287,16 @@ class PodActions:
         """Delete the first of the old Pods as soon as the new Pod with this name is ready."""
         if self._is_gone(name):
             line.settle(refuse("new_pod_gone", pod=name))
-            # Up to release 0.8.0, a later `start` of this name continued the rollout.
-            if self._is_exact:
-                return
-        else:
-            line.settle(waiting("new_pod_unready", pod=name))
-        pods = self._list_active_pods() if self._is_exact else self.pods()
+            return
+        line.settle(waiting("new_pod_unready", pod=name))
+        pods = self._list_active_pods()
         if not any(pod.name == name and is_ready(pod) for pod in pods):
             poll = partial(self._await_replacement, line, old_pods, name)
             self.cluster.later(POLL_INTERVAL_US, poll)
             return
         active_uids = {pod.metadata.uid for pod in self._list_active_pods()}
-        if self._is_exact:  # replacing a Pod that is gone would add one
-            old_pods = [pod for pod in old_pods if pod.metadata.uid in active_uids]
+        # Replacing a Pod that is gone would add one.
+        old_pods = [pod for pod in old_pods if pod.metadata.uid in active_uids]
         remaining_pods = [pod for pod in old_pods[1:] if pod.metadata.uid not in self._surplus_uids]
         if old_pods and old_pods[0].metadata.uid in active_uids:
             with line.acting():

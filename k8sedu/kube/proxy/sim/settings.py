@@ -2,8 +2,6 @@
 
 from typing import NamedTuple
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import read_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.proxy.ipvs.schedulers import SCHEDULERS
 from k8sedu.kube.proxy.node import MODES
@@ -162,7 +160,7 @@ class RunSettings(NamedTuple):
         """The duration of a sync after a change of one Service; 0 for modes without figures."""
         seconds = published_seconds(self.mode, self.services) or 0.0
         has_partial_syncs = self.mode == "iptables" and self.is_at_least("1.27")
-        if has_partial_syncs and read_defaults(self.defaults).has(Correction.PARTIAL_SYNCS):
+        if has_partial_syncs:
             # The figures come from different machines, but a partial sync is never the slower one.
             seconds = min(seconds, estimate_partial_sync_seconds(self.services))
         return int(1e6 * seconds)

@@ -25,7 +25,6 @@ them would change the result.
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Literal, NamedTuple
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.fields import EMPTY, FieldError, Value, nearest, wire_name
 from k8sedu.kube.api.manifest import ManifestError, explained, refuse_unknown, together, unknown_in
 from k8sedu.kube.api.terminal import strip_terminal_output
@@ -36,6 +35,7 @@ from k8sedu.kube.scheduler.config.versions import Version, default_of, version_o
 from k8sedu.kube.scheduler.plugins.plugin import Plugin
 from k8sedu.kube.scheduler.plugins.registry import plugin_class
 from k8sedu.loading.suggestions import suggests_keywords
+from k8sedu.releases import KUBERNETES
 from k8sedu.trace.frozen import Frozen
 
 GROUP = versions.GROUP

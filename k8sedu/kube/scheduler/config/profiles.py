@@ -10,13 +10,13 @@ Source: kubernetes 1.35, pkg/scheduler/profile/profile.go, apis/config/types.go
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.fields import EMPTY, FieldError, Value, nearest
 from k8sedu.kube.scheduler.plugins.plugin import Plugin
 from k8sedu.kube.scheduler.plugins.registry import default_plugins, plugin_class
 from k8sedu.kube.scheduler.releases import minor
 from k8sedu.kube.scheduler.statuses import SchedulerError
 from k8sedu.loading.settings_classes import settings_class
+from k8sedu.releases import KUBERNETES
 from k8sedu.trace.frozen import Frozen
 
 POINTS = (

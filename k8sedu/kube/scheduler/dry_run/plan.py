@@ -15,7 +15,6 @@ import json
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.errors import InvalidError
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.matching.volume_claims import is_bound
@@ -58,6 +57,7 @@ from k8sedu.kube.scheduler.state.volumes import uses_of
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.validation import problems_of
 from k8sedu.language import Words
+from k8sedu.releases import KUBERNETES
 
 NOT_BOUND = 'running PreBind plugin "VolumeBinding": binding volumes: context deadline exceeded'
 """A node was chosen, but the requested volume was not provisioned within ten minutes."""

@@ -5,7 +5,7 @@ from functools import partial
 from typing import cast
 
 from k8sedu.corrections import Correction
-from k8sedu.defaults import KUBERNETES, get_defaults
+from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError, warn_user
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import ApiObject, OwnerReference, Pod
@@ -15,6 +15,7 @@ from k8sedu.kube.scheduler.lab.older.lab_state import EXAMPLE_POD, LabState, exa
 from k8sedu.kube.scheduler.lab.run_lab import RunLab
 from k8sedu.kube.scheduler.sim import simulate
 from k8sedu.loading.suggestions import suggests_keywords
+from k8sedu.releases import KUBERNETES
 from k8sedu.sim.settings import SettingWarning
 from k8sedu.stage.widgets.explore import opens
 from k8sedu.stage.widgets.later_parts import hides_at_first

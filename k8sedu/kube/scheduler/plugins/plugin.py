@@ -14,9 +14,9 @@ Left out: Sign (batches of identical Pods), which affects only the speed, not th
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.fields import EMPTY, Value
 from k8sedu.kube.scheduler.statuses import SUCCESS, Ints, Rejection, Status
+from k8sedu.releases import KUBERNETES
 
 if TYPE_CHECKING:
     from k8sedu.kube.scheduler.plugins.cycle import Cycle

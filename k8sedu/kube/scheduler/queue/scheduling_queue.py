@@ -24,7 +24,6 @@ from enum import IntEnum
 from itertools import chain
 from typing import Any
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.scheduler.queue import events, hints
@@ -40,6 +39,7 @@ from k8sedu.kube.scheduler.queue.queued_pod import (
     priority_sort,
 )
 from k8sedu.kube.scheduler.releases import has
+from k8sedu.releases import KUBERNETES
 
 MAX_IN_UNSCHEDULABLE_MS = 300_000
 """How long a Pod waits before it is retried without an event."""

@@ -27,8 +27,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, cast
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import KUBERNETES, NEWEST_FIRST, ORIGINAL, get_defaults, use_defaults
+from k8sedu.defaults import NEWEST_FIRST, ORIGINAL, get_defaults, use_defaults
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api.reader import warn
 from k8sedu.kube.api.sources import Objects
@@ -56,6 +55,7 @@ from k8sedu.kube.sim.files import locate_manifests
 from k8sedu.kube.sim.settings import check_heartbeats
 from k8sedu.limits import NODES
 from k8sedu.loading.settings_classes import documents_settings
+from k8sedu.releases import KUBERNETES
 from k8sedu.sim.faults import Fault, OneOrMoreFaults
 from k8sedu.sim.rehearsal import Processes
 from k8sedu.sim.reruns import DifferentPastError
@@ -259,8 +259,7 @@ def _record_run(
         planner.schedule_lines()
         cluster.run(until_ms=settings.duration_ms)
         run = end_run(cluster, settings, write_source(call) if frames else "")
-    if get_defaults().has(Correction.IGNORED_FIELDS):
-        _warn_about_limits(run, cluster, call)
+    _warn_about_limits(run, cluster, call)
     return run
 
 

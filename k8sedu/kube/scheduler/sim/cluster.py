@@ -16,8 +16,6 @@ from functools import cached_property, partial
 from random import Random
 from typing import TYPE_CHECKING, Any, cast
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.kube.api import selectors, times
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.kinds import RESOURCES
@@ -226,11 +224,9 @@ class ScheduleCluster(Cluster):
             raise RunError(
                 f"the Pod {pod.name} is assigned to the unknown node {pod.spec.node_name!r}"
             )
-        started = document.get("status", {}).get("startTime") or times.to_text(0)
-        if get_defaults().has(Correction.POD_START_TIMES):
-            started = times.to_text(start_ms)
-            # Otherwise, the kubelet would report the present as the start time.
-            pod = pod.evolve(status=pod.status.evolve(start_time=started))
+        started = times.to_text(start_ms)
+        # Otherwise, the kubelet would report the present as the start time.
+        pod = pod.evolve(status=pod.status.evolve(start_time=started))
         status = {
             "status": {
                 "startTime": started,

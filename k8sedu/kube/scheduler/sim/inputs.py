@@ -14,8 +14,6 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.errors import warn_user
 from k8sedu.host.memory_guard import watch_memory
 from k8sedu.kube.api.fields import plain
@@ -212,7 +210,7 @@ def inputs_from_objects(
     running = []
     entrances = []
     other_documents: list[Document] = []
-    admission = Admission() if get_defaults().has(Correction.SCHEDULER_ADMISSION) else None
+    admission = Admission()
     for at_ms, item in watch_memory(sorted(timed_expansion, key=_rank_by_creation)):
         if admission and not isinstance(item, Pod):
             admission.add(item)

@@ -3,8 +3,6 @@
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.kube.api.dumps import is_exported, reduce_dump
 from k8sedu.kube.api.kinds import WITH_TEMPLATE
 from k8sedu.kube.api.objects import ApiObject, Node, PriorityClass
@@ -92,13 +90,12 @@ def _fill_in_priorities(
     values = SYSTEM_CLASSES | {item.name: item.value for _, item in classes}
     defaults = [(since_ms, item.name) for since_ms, item in classes if item.global_default]
     since_ms, default = defaults[0] if defaults else (0, "")
-    heeds_order = get_defaults().has(Correction.SCHEDULER_ADMISSION)
     # At the start, all classes precede the Pods. An arrival keeps its order.
     follows_class = not since_ms
     for at_ms, item in timed:
         follows_class |= isinstance(item, PriorityClass) and item.name == default
         is_earlier = (at_ms or 0) < since_ms or (at_ms == since_ms and not follows_class)
-        yield at_ms, _fill_in_priority(item, values, "" if is_earlier and heeds_order else default)
+        yield at_ms, _fill_in_priority(item, values, "" if is_earlier else default)
 
 
 def _fill_in_priority(item: ApiObject, values: Mapping[str, int], default: str) -> ApiObject:
@@ -129,10 +126,9 @@ def read_cell(
     inputs = inputs_from_objects(initial_objects, timed_objects)
     # Each part pairs a job with the manifest (`document`) of its Pod.
     parts = inputs.parts
-    if get_defaults().has(Correction.IGNORED_FIELDS):
-        given = [*initial_objects, *(item for _, item in timed_objects)]
-        ignored = find_ignored_by_borg(given, pod_count=len(parts))
-        warn_about_ignored([*ignored, *find_ignored_order(initial_objects, timed_objects)])
+    given = [*initial_objects, *(item for _, item in timed_objects)]
+    ignored = find_ignored_by_borg(given, pod_count=len(parts))
+    warn_about_ignored([*ignored, *find_ignored_order(initial_objects, timed_objects)])
     pods = inputs.describe_pods()
     labels = {item.name: Frozen(item.labels) for item in initial_objects if isinstance(item, Node)}
     machines = (

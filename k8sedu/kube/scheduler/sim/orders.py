@@ -7,8 +7,6 @@ A command is a line of the script or of `changes`. As in every system, it can al
 import re
 from collections.abc import Iterable
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.sim.cluster_lines import KindsWithoutControllers, refer_to_cluster
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
 from k8sedu.sim.grammar import KUBECTL_FORMS, FaultError, has_time, split_time
@@ -94,7 +92,7 @@ class SchedulerKinds(KindsWithoutControllers):
     def _split_command(self, text: str) -> tuple[Kind, list[str]] | None:
         """Return a command with its words. Quotes, as in `disk=""`, are left to kubectl."""
         text = text.removeprefix("kubectl ")
-        if OTHER_DELETION.match(text) and get_defaults().has(Correction.DELETION_OF_OWNERS):
+        if OTHER_DELETION.match(text):
             raise refer_to_cluster(text)
         name = self.name_in(text)
         if name and all(part.form in KUBECTL_FORMS for part in self[name].parts):

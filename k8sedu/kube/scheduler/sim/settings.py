@@ -6,8 +6,6 @@ from collections.abc import Iterable, Mapping
 from itertools import filterfalse
 from typing import Any, NamedTuple
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import KUBERNETES, get_defaults
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.scheduler.releases import minor
@@ -15,6 +13,7 @@ from k8sedu.kube.scheduler.sim.orders import SYSTEM, is_command, read_changes, r
 from k8sedu.kube.scheduler.statuses import SchedulerError
 from k8sedu.kube.sim.settings import SchedulerSettings
 from k8sedu.loading.settings_classes import settings_class
+from k8sedu.releases import KUBERNETES
 from k8sedu.sim.faults import Fault, OneOrMoreFaults
 from k8sedu.sim.grammar import format_ms
 from k8sedu.sim.other_models import offer_line
@@ -187,9 +186,7 @@ def split_faults_and_orders(
 
 
 def _format_time(command: Fault) -> str:
-    if get_defaults().has(Correction.EXACT_COMMAND_TIMES):
-        return format_ms(command.at_us)
-    return f"{command.at_us / 1_000:g}"
+    return format_ms(command.at_us)
 
 
 def _spell(fault: Fault) -> str:

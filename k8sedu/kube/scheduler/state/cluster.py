@@ -9,7 +9,6 @@ kube-scheduler/framework/listers.go.
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.api.objects.cluster import Namespace, Node
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -17,6 +16,7 @@ from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.selectors import Selector
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.kube.scheduler.state.table import NodeTable
+from k8sedu.releases import KUBERNETES
 
 FINISHED = {"Succeeded", "Failed"}
 

@@ -16,7 +16,6 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.pod import Container, Pod, PodSpec
 from k8sedu.kube.api.pod_resources import is_sidecar, pod_requests, whole
@@ -24,6 +23,7 @@ from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.scheduler.releases import has
 from k8sedu.kube.scheduler.state.terms import NO_TERMS, Terms, terms_of
 from k8sedu.kube.validation.defaults import with_defaults
+from k8sedu.releases import KUBERNETES
 from k8sedu.trace.frozen import Frozen
 
 DEFAULT_MILLI_CPU = 100

@@ -19,7 +19,6 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.pod_resources import whole
@@ -31,6 +30,7 @@ from k8sedu.kube.scheduler.state.occupancy import Occupancy
 from k8sedu.kube.scheduler.state.pods import PodInfo, info_of
 from k8sedu.kube.scheduler.statuses import Ints, SchedulerError, Truth
 from k8sedu.language import plural
+from k8sedu.releases import KUBERNETES
 
 Rows = NDArray[np.intp]
 MAX_CACHED_ANSWERS = 4096

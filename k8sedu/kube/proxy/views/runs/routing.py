@@ -14,8 +14,6 @@ from collections.abc import Iterator, Sequence
 from copy import copy
 from typing import NamedTuple
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import read_stored_defaults
 from k8sedu.errors import choices
 from k8sedu.kube.customers.records import read_reports
 from k8sedu.kube.proxy.example_service import ADDRESS, OUTSIDE, addresses_on, number_node
@@ -201,8 +199,6 @@ def _read_service_facts(parameters: Frozen, objects: RunObjects) -> ServiceFacts
     is_internal_local = parameters.internal_policy == "Local"
     is_external_local = parameters.get("external_policy") == "Local"
     facts = service_facts(objects.service)
-    if not read_stored_defaults(parameters).has(Correction.OWN_SERVICE):
-        facts = facts._replace(preference="", more_ports=0)
     return facts._replace(
         cluster_ip=ADDRESS,
         protocol=parameters.protocol,

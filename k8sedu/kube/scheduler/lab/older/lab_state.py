@@ -9,7 +9,6 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import Node, Pod
@@ -24,6 +23,7 @@ from k8sedu.kube.scheduler.config.profiles import (
 from k8sedu.kube.scheduler.state.cluster import Cluster
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.language import Words
+from k8sedu.releases import KUBERNETES
 
 PROFILES: Mapping[str, Callable[[str], Profile]] = {
     "least": default_profile,

@@ -14,7 +14,6 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from typing import Any
 
-from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -38,6 +37,7 @@ from k8sedu.kube.scheduler.lab.older.lab_state import (
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.language import Words
 from k8sedu.loading.suggestions import suggests_keywords
+from k8sedu.releases import KUBERNETES
 from k8sedu.sim.recorder import Recorder
 from k8sedu.stage.animation.document import Button, Choice, Control, Document, Slider, TextBox
 from k8sedu.stage.widgets.explore import Event, Explorer, opens
