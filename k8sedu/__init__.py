@@ -51,7 +51,6 @@ if TYPE_CHECKING:
     from k8sedu import swarm as swarm
     from k8sedu import trace as trace
     from k8sedu import workload as workload
-    from k8sedu.defaults import set_defaults as set_defaults
     from k8sedu.defaults import use_defaults as use_defaults
     from k8sedu.errors import K8sEduError as K8sEduError
     from k8sedu.errors import ViolationWarning as ViolationWarning
@@ -59,6 +58,7 @@ if TYPE_CHECKING:
     from k8sedu.kube import scheduler as scheduler
     from k8sedu.language import Words as Words
     from k8sedu.language import language as language
+    from k8sedu.own_releases import set_defaults as set_defaults
     from k8sedu.stage.comparison import compare as compare
     from k8sedu.stage.sweeps import sweep as sweep
     from k8sedu.stage.walkthroughs.sentences import Say as Say

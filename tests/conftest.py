@@ -31,6 +31,7 @@ from timing.durations import Stopwatch
 import k8sedu.kube  # noqa: F401 (see above)
 from k8sedu.defaults import CURRENT, use_defaults
 from k8sedu.host.gc_pauses import free_memory, resident_bytes
+from k8sedu.own_releases import set_defaults
 
 KEPT_BYTES = pytest.StashKey[int]()
 """The memory of this process after its last full garbage collection."""
@@ -158,6 +159,13 @@ def _current_defaults() -> Iterator[None]:
     """Undo the `set_defaults` of a lesson or an assignment."""
     with use_defaults(CURRENT.version):
         yield
+
+
+@pytest.fixture(autouse=True)
+def _no_named_release() -> Iterator[None]:
+    """Undo the `set_defaults` of a stored notebook."""
+    yield
+    set_defaults("")
 
 
 @pytest.fixture(autouse=True)

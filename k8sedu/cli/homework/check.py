@@ -4,6 +4,7 @@ separate process. The file does not contain the hidden checks, so passing these 
 guarantee full points.
 """
 
+import re
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -28,6 +29,7 @@ def command(file: Path, questions: tuple[str, ...]) -> None:
     """
     from k8sedu.homework.reports import visible
 
+    _print_other_release(file)  # first, because the notebook may not even run with this one
     result = visible.check_file(file)
     question_ids = [question.id for question in result.questions]
     for name in questions:
@@ -42,6 +44,16 @@ def command(file: Path, questions: tuple[str, ...]) -> None:
         for text in _format_result(result, selected_questions):
             click.echo(escape_controls(text))
     sys.exit(any(not check.holds for question in selected_questions for check in question.checks))
+
+
+def _print_other_release(file: Path) -> None:
+    from k8sedu.homework.assignment import notebook, released_by
+
+    submitted = notebook.read(file)
+    prose = "".join(cell.source for cell in submitted.cells[:1] if cell.kind == "markdown")
+    with using_language("zh" if re.search("[\u4e00-\u9fff]", prose) else "en"):
+        if notice := released_by.describe_other_release(released_by.read_release(submitted)):
+            click.echo(notice)
 
 
 def _format_result(result: Result, selected_questions: list[QuestionResult]) -> Iterator[str]:

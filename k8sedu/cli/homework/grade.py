@@ -478,7 +478,6 @@ def _load_assignment(
     assignment, correction = apply_corrections(
         assignment, Path(source or path), store.folder, owners
     )
-    assignment = editions.restore_released_defaults(assignment, store, notebooks)
     assignment = editions.apply_assert_semantics(assignment, store, notebooks)
     options["older_asserts"] = assignment.has_older_asserts
     if assignment.has_older_asserts:

@@ -6,13 +6,7 @@ import click
 
 from k8sedu.cli.options import INPUT_FILE
 from k8sedu.cli.output import claim, guard_outputs, outputs
-from k8sedu.defaults import CURRENT
 from k8sedu.language import plural
-
-PINNED = (
-    "added a cell that pins today's defaults; if a class got this assignment from an earlier"
-    ' k8sedu, name that version in its first code block instead: k8sedu.set_defaults("0.8.0")'
-)
 
 
 def _is_edited(target: Path) -> bool:
@@ -20,21 +14,6 @@ def _is_edited(target: Path) -> bool:
 
     content = target.read_bytes() if target.is_file() else b""
     return b'"cells"' in content and not DRAFT.has_form(content)
-
-
-def _choose_pin(target: Path) -> str:
-    """Return the version to pin, or an empty string for none. An existing notebook keeps its
-    defaults, because a class may be working on it.
-    """
-    from k8sedu.homework.assignment import notebook, pinned_defaults
-
-    try:
-        existing = notebook.read(target)
-    except notebook.NotebookError, OSError:
-        return CURRENT.version
-    if pinned_defaults.needs_pin(pinned_defaults.join_code(existing.cells)):
-        return ""  # it was made before 0.8.0
-    return pinned_defaults.find_added_pin(existing) or CURRENT.version
 
 
 @click.command("new")
@@ -63,14 +42,6 @@ def command(text: Path) -> None:
         )
     target = claim(target, DRAFT)
     data = drafts.notebook(text.read_text(encoding="utf-8-sig"))
-    older = drafts.add_older_seal(data)
-    if target.is_file() and target.read_bytes() == notebook.to_text(older).encode():
-        data = older  # an unchanged text keeps its edition, which a class may be working on
-    elif version := _choose_pin(target):
-        pinned = drafts.add_pin(data, version)
-        if pinned is not data and not target.is_file():
-            click.echo(f"note: {PINNED}", err=True)
-        data = pinned
     write_whole(target, notebook.to_text(data))
     click.echo(
         f"{target}: {plural(len(data['cells']), 'cell')}; test it with k8sedu homework release"

@@ -114,7 +114,7 @@ def command(
     content = homework.notebook.content
     part = claim(Path(homework.notebook.name), own_files.PART, content) if questions else None
     if part or not is_built_in:
-        _print_notes_for_author(homework, is_built_in=is_built_in)
+        _print_notes_for_author(homework)
     if not secret.exists():
         click.echo(
             f"note: created {secret}. Keep it: you need it to grade the submissions", err=True
@@ -138,8 +138,7 @@ def _check_options(*, check: bool, seed_count: int | None, questions: tuple[str,
         raise click.UsageError("--check tests all questions; leave out --question")
 
 
-def _print_notes_for_author(homework: Assignment, *, is_built_in: bool) -> None:
-    from k8sedu.homework.assignment.pinned_defaults import describe_missing_pin
+def _print_notes_for_author(homework: Assignment) -> None:
     from k8sedu.homework.reports import lab_tests, release, trial
 
     for sentence in lab_tests.describe_tests_of_labs(homework):
@@ -148,8 +147,6 @@ def _print_notes_for_author(homework: Assignment, *, is_built_in: bool) -> None:
         for sentence in trial.notes_on_solutions(homework, with_faults=True):
             note(sentence)
     if advice := release.describe_long_opening(homework):
-        note(advice)
-    if not is_built_in and (advice := describe_missing_pin(homework.notebook)):
         note(advice)
 
 

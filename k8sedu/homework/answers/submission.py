@@ -34,10 +34,8 @@ from k8sedu.homework.assignment.notebook import (
     NotebookError,
     remove_region,
 )
-from k8sedu.homework.assignment.pinned_defaults import flag_other_defaults
 from k8sedu.homework.assignment.short_checks import list_short_forms
 from k8sedu.homework.sandbox.inside import JUDGE
-from k8sedu.host.running_notebook import DEFAULTS_VARIABLE
 from k8sedu.language import plural
 
 WITHOUT_CHECKS = f"""
@@ -118,19 +116,12 @@ class Prepared(NamedTuple):
         # The first cell is the prelude, of which IPython needs only a part.
         pairs = zip(self.cells[1:], self.typed[1:], strict=True)
         cells = (remove_check_imports(text) or source for source, (_, text) in pairs)
-        prelude = self.cells[0].replace(PRELUDE, WITHOUT_CHECKS)
-        return self._replace(cells=(prelude, *cells), is_for_ipython=True)
+        return self._replace(cells=(WITHOUT_CHECKS, *cells), is_for_ipython=True)
 
     @property
     def patient(self) -> Prepared:
         """Return the same notebook with the whole time limit for each cell."""
         return self._replace(shares=(1.0,) * len(self.shares))
-
-
-def write_prelude(assignment: Assignment) -> str:
-    """Return the first cell for the sandbox, which also gives the models their defaults."""
-    # Most notebooks never import k8sedu, so this does not call `set_defaults`.
-    return f'{PRELUDE}__import__("builtins").{DEFAULTS_VARIABLE} = "{assignment.defaults}"\n'
 
 
 def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = False) -> Prepared:
@@ -140,7 +131,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
     """
     cells_by_id = {cell.grade_id: cell for cell in assignment.notebook.cells if cell.grade_id}
     extract_code = repair_own_code if is_lenient else own_code
-    code = [Piece(PRELUDE_ID, write_prelude(assignment)), *extract_code(assignment, submitted)]
+    code = [Piece(PRELUDE_ID, PRELUDE), *extract_code(assignment, submitted)]
     student_code = tuple((piece.name, piece.own) for piece in code if piece.own)
     student_sources = [source for _, source in student_code]
     # Code that reads `_` without binding it relies on Jupyter's name for the last cell's value.
@@ -344,7 +335,6 @@ def _write_grader_flags(assignment: Assignment, submitted: Notebook) -> Iterable
         yield f"the notebook belongs to the assignment {name[:60]!r}, expected {assignment.name!r}"
     elif edition not in ("", assignment.edition):
         yield from _flag_other_edition(assignment, submitted, edition)
-        yield from flag_other_defaults(assignment.notebook, submitted)
 
 
 def _flag_other_edition(assignment: Assignment, submitted: Notebook, edition: str) -> Iterable[str]:

@@ -16,20 +16,18 @@ Source: nbgrader 0.9, nbgraderformat/v3.py (validate_cell, validate_nb).
 import ast
 import re
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
 from types import CodeType
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment import (
     companion_files,
     external_cells,
     from_nbgrader,
     markers,
-    pinned_defaults,
 )
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.checking import IndirectCall
@@ -168,17 +166,6 @@ class Assignment(NamedTuple):
         """
         return self.notebook.edition
 
-    @property
-    def defaults(self) -> str:
-        """Return the version of k8sedu whose default releases the assignment runs with."""
-        return pinned_defaults.read_version(self.notebook)
-
-    @contextmanager
-    def use_settings(self) -> Iterator[None]:
-        """Use the assignment's language and defaults in this block."""
-        with using_language(self.language), use_defaults(self.defaults):
-            yield
-
     def namespace(self, *, student: str, seed: int, given: Any = None) -> dict[str, Any]:
         """Return the names that the locked cells up to `setup` bind for a student, such as
         `given`. This runs only the instructor's code.
@@ -202,7 +189,7 @@ class Assignment(NamedTuple):
             source = self.seed_line(student=student, seed=seed) if is_seed else cell.source
             try:
                 code = _compile_locked_cell(source, name, restores_given=given is not None)
-                with self.use_settings(), companion_files.reachable(self.notebook):
+                with using_language(self.language), companion_files.reachable(self.notebook):
                     exec(code, names)  # the instructor's own code
             except Exception as error:
                 problem = f"the locked cell {name!r} fails with {type(error).__name__}: {error}"

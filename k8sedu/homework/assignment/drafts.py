@@ -31,13 +31,11 @@ import hashlib
 import json
 import re
 from collections.abc import Iterator, Mapping
-from copy import deepcopy
 from typing import Any
 
 from k8sedu.homework.assignment.assignment import REFERENCE, AssignmentError, seed_line
 from k8sedu.homework.assignment.markers import is_near
 from k8sedu.homework.assignment.notebook import PICTURE_IMPORT, SCHEMA_VERSION, SOLUTION
-from k8sedu.homework.assignment.pinned_defaults import PIN_ID, needs_pin, write_pin
 from k8sedu.homework.assignment.statements import name_of
 from k8sedu.homework.assignment.values import write_assignment
 
@@ -104,23 +102,6 @@ def notebook(text: str) -> dict[str, Any]:
     return add_seal({"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5})
 
 
-def add_pin(data: dict[str, Any], version: str) -> dict[str, Any]:
-    """Return a new notebook with a cell that pins the defaults of a version, if it needs one."""
-    cells = list(data["cells"])
-    code_cells = [cell for cell in cells if cell["cell_type"] == "code"]
-    if not needs_pin("\n".join("".join(cell["source"]) for cell in code_cells)):
-        return data
-    pin = _parse_named_block("python", f"{PIN_ID} locked", write_pin(version), line=0)
-    cells.insert(cells.index(code_cells[0]), pin)
-    return add_seal(deepcopy({**data, "cells": cells}))
-
-
-def remove_pin(data: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a new notebook as 0.7.0 wrote it, without the cell that `add_pin` has added."""
-    cells = [cell for cell in data["cells"] if cell.get("id") != PIN_ID]
-    return add_seal(deepcopy({**data, "cells": cells}))
-
-
 def add_seal(data: dict[str, Any]) -> dict[str, Any]:
     """Add the hashes to a new notebook that later show whether it was edited."""
     seal = {
@@ -129,12 +110,6 @@ def add_seal(data: dict[str, Any]) -> dict[str, Any]:
     }
     data["metadata"]["k8sedu"]["homework"] |= seal
     return data
-
-
-def add_older_seal(data: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a new notebook as releases up to 0.5.0 wrote it, with only the hash of its text."""
-    section = {"homework": {"text": digest(data["cells"])}}
-    return {**data, "metadata": {**data["metadata"], "k8sedu": section}}
 
 
 def digest(cells: list[Any]) -> str:

@@ -16,14 +16,12 @@ from functools import lru_cache
 from types import CodeType
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import ORIGINAL, use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.checking import CheckError, Claim
 from k8sedu.homework.assignment.companion_files import reachable
 from k8sedu.homework.assignment.judging import JudgeError
 from k8sedu.homework.assignment.notebook import HIDDEN, Cell, Notebook, region_lines
 from k8sedu.homework.assignment.outline import outline
-from k8sedu.homework.assignment.pinned_defaults import read_version
 from k8sedu.homework.assignment.scopes import LiveTest, analyze_tests
 
 BUILTIN = frozenset(dir(builtins))
@@ -59,8 +57,6 @@ class Checks(NamedTuple):
     is_strict: bool
     most: float | None = None
     """The points that the test itself has given in its last line: nbgrader's partial credit."""
-    defaults: str = ORIGINAL.version
-    """The version of k8sedu with whose default releases the judges run."""
 
 
 def split_cells(
@@ -103,10 +99,9 @@ def checks(test: Split, namespace: Mapping[str, Any]) -> Checks:
         SplitError: the cell fails by itself.
     """
     assert test.live is not None
-    defaults = read_version(test.notebook)
     try:
-        with reachable(test.notebook), use_defaults(defaults):
-            return Checks(*outline(test.name, test.live, namespace), defaults=defaults)
+        with reachable(test.notebook):
+            return Checks(*outline(test.name, test.live, namespace))
     except (CheckError, JudgeError) as error:
         raise SplitError(f"{test.name}: {error}") from None
     except Exception as error:

@@ -3,7 +3,6 @@
 import json
 from typing import Any
 
-from k8sedu.defaults import use_defaults
 from k8sedu.homework.assignment.blame import (
     classify_faults,
     corrected_faults,
@@ -38,8 +37,7 @@ def judged_cell(asked: Checks, points: float, found: dict[str, CallResult]) -> l
     """Return the checks of one test cell. Checks that are written with assert earn all points or
     none.
     """
-    with use_defaults(asked.defaults):
-        verdicts = _judge_claims(asked, found)
+    verdicts = _judge_claims(asked, found)
     total_weight = sum(claim.weight for claim in asked.claims)
     forfeits_all = asked.is_strict and any(verdict.fault for verdict in verdicts)
     # As in nbgrader, a number in the cell's last line (`most`) gives partial credit.

@@ -16,7 +16,6 @@ from contextlib import suppress
 from fnmatch import fnmatch
 from pathlib import Path
 
-from k8sedu.defaults import find_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
@@ -27,9 +26,7 @@ from k8sedu.homework.assignment.assignment import (
     has_only_direct_calls,
     load,
 )
-from k8sedu.homework.assignment.drafts import add_pin, remove_pin
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError
-from k8sedu.homework.assignment.pinned_defaults import find_added_pin, find_pin, join_code
 from k8sedu.homework.marking.input_files import locate_from_results
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.record.store import Store
@@ -76,39 +73,6 @@ def find(
         assignment = load(copy_path)
     is_same = _is_version_of(previous_notebook, assignment.notebook)
     return assignment._replace(name=store.assignment or assignment.name) if is_same else assignment
-
-
-def restore_released_defaults(
-    loaded: Assignment, store: Store, notebooks: Iterable[Path]
-) -> Assignment:
-    """Return the assignment with the pin that the class has received, in place of the one that
-    `homework new` has added. The two differ if an instructor upgrades k8sedu during the term, and
-    creates the notebook from its text again. The majority decides, and only at the first call.
-    """
-    added_pin = find_added_pin(loaded.notebook) if loaded.notebook.homework else ""
-    if not added_pin:
-        return loaded
-    copy_path = store.folder / sources.SAVED_ASSIGNMENT_FILE
-    votes = Counter({added_pin: 0})  # the first entry wins a tie
-    for path in [copy_path] if copy_path.is_file() else notebooks:
-        with suppress(K8sEduError, OSError):  # grading reports the error
-            votes[_read_received_pin(nb.read(path), loaded.edition, added_pin)] += 1
-    ((released_pin, _),) = votes.most_common(1)
-    if released_pin == added_pin:
-        return loaded
-    data = remove_pin(loaded.notebook.data)
-    text = nb.to_text(add_pin(data, released_pin) if released_pin else data)
-    return assemble(nb.parse(text.encode(), name=loaded.notebook.name))._replace(name=loaded.name)
-
-
-def _read_received_pin(notebook: Notebook, edition: str, added_pin: str) -> str:
-    """Return the pin with which a notebook was released, or `added_pin` if that is not certain."""
-    # Students can delete a cell, or lose the metadata.
-    if not notebook.homework or notebook.homework.get("edition", notebook.edition) == edition:
-        return added_pin
-    if pin := find_added_pin(notebook):
-        return find_defaults(pin).version
-    return added_pin if find_pin(join_code(notebook.cells)) else ""
 
 
 def owners_of_one_assignment(entries: Sequence[roster.Entry], store: Store) -> list[Owner]:

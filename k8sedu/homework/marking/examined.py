@@ -5,7 +5,6 @@ from contextvars import Context
 from functools import partial
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import use_defaults
 from k8sedu.homework.answers.submission import Prepared, prepare
 from k8sedu.homework.assignment.assignment import REFERENCE, Assignment, sent_given
 from k8sedu.homework.assignment.checking import Answer
@@ -166,10 +165,9 @@ def _run_with_tests(
     visible = conversation.calls(are_hidden=False)
     hidden = conversation.calls(are_hidden=True)
     calls = list(visible.values()), list(hidden.values())
-    with use_defaults(assignment.defaults):
-        evidence = collect(
-            prepared, *calls, given=given, unsandboxed=unsandboxed, runner=conversation.run
-        )
+    evidence = collect(
+        prepared, *calls, given=given, unsandboxed=unsandboxed, runner=conversation.run
+    )
     results = dict(zip((*visible, *hidden), evidence.found, strict=True))
     claims = (claim for cell in conversation.asked.values() for claim in cell.claims)
     results_by_key = {key_of(claim.call): results[claim.call.test] for claim in claims}
@@ -207,10 +205,7 @@ def _sites_of_solution(assignment: Assignment, *, unsandboxed: bool) -> Sites:
     forms = [prepared, prepared.for_ipython] if prepared.needs_ipython else [prepared]
     for form in forms:
         conversation = Conversation(assignment, form, names, checks_by_cell, None)
-        with use_defaults(assignment.defaults):
-            collect(
-                form, [], given=sent_given(names), unsandboxed=unsandboxed, runner=conversation.run
-            )
+        collect(form, [], given=sent_given(names), unsandboxed=unsandboxed, runner=conversation.run)
         if not conversation.is_complete:  # with too few sites, correct answers would fail
             raise SandboxError("the instructor's solution could not finish on this busy machine")
         sites |= conversation.wanted

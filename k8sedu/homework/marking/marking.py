@@ -65,6 +65,7 @@ from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.sandbox import share_time_limit
 from k8sedu.homework.submissions.owners import Owner, is_genuine
 from k8sedu.homework.submissions.roster import EVERYONE
+from k8sedu.language import using_language
 from k8sedu.text.control_characters import escape_controls_in_json
 
 CODE_MAX = 50_000
@@ -328,7 +329,7 @@ def mark(
     Raises:
         AssignmentError, SplitError: the assignment does not work with this student's parameters.
     """
-    with assignment.use_settings(), share_time_limit():
+    with using_language(assignment.language), share_time_limit():
         runs = run_attempts(
             assignment, submitted, student=student, seed=seed, given=given, unsandboxed=unsandboxed
         )

@@ -19,7 +19,7 @@ from contextlib import suppress
 from typing import Any, NamedTuple
 
 from k8sedu.homework.answers.as_python import remove_check_imports
-from k8sedu.homework.answers.submission import write_prelude
+from k8sedu.homework.answers.submission import PRELUDE
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, given_of
 from k8sedu.homework.assignment.companion_files import files_of
@@ -156,7 +156,7 @@ def _generate_in_sandbox(assignment: Assignment, task: Task, text: str) -> Any:
     own judges, which are not in the sandbox.
     """
     cells = {
-        "prelude": write_prelude(assignment),
+        "prelude": PRELUDE,
         "seed": assignment.seed_line(student=task.student, seed=task.seed),
         "setup": remove_check_imports(text),
     }

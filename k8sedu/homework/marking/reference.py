@@ -11,6 +11,7 @@ from k8sedu.homework.assignment.assignment import REFERENCE, Assignment
 from k8sedu.homework.marking.cell_checks import judged_cell
 from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.examined import Examined, examine
+from k8sedu.language import using_language
 
 SEEDS = range(5)
 
@@ -43,7 +44,7 @@ def find_failing_questions(
     first failure.
     """
     for question in assignment.questions:
-        with assignment.use_settings():
+        with using_language(assignment.language):
             results = [
                 check
                 for cell in question.tests

@@ -18,7 +18,6 @@ from html import escape
 from pathlib import Path
 from typing import Any
 
-from k8sedu.defaults import use_defaults
 from k8sedu.homework.assignment.assignment import (
     Assignment,
     Question,
@@ -134,7 +133,7 @@ def page(
     lang = language or assignment.language
     title = f"{title_of(assignment)} · {result.student}"
     questions = {question.id: question for question in assignment.questions}
-    with using_language(lang), use_defaults(assignment.defaults):
+    with using_language(lang):
         pictures, player = _share_one_player(draw_answers(assignment, result))
     result = result if reveal else conceal_hidden_checks(result)
     question_results = [question for question in result.questions if question.id in questions]

@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
+import k8sedu
 from k8sedu.homework.assignment import companion_files, external_cells
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, rehearse
@@ -34,6 +35,7 @@ from k8sedu.homework.assignment.notebook import (
     remove_region,
     visible,
 )
+from k8sedu.homework.assignment.released_by import RELEASE_KEY
 from k8sedu.homework.assignment.scopes import prepared_cells
 from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.assignment.short_checks import shorten_check
@@ -47,6 +49,7 @@ from k8sedu.homework.assignment.values import (
 from k8sedu.homework.submissions import sources
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
+from k8sedu.language import using_language
 from k8sedu.markup.data_addresses import write_data_as_html
 
 MIN_LEAK_LENGTH = 12
@@ -75,9 +78,8 @@ def make_student_notebook(assignment: Assignment, *, student: str, seed: int) ->
     metadata = data.setdefault("metadata", {})
     metadata.pop("celltoolbar", None)
     metadata.pop("widgets", None)  # their saved state has the outputs of solutions
-    metadata["k8sedu"] = {
-        "homework": {"name": assignment.name, "student": student, "edition": assignment.edition}
-    }
+    homework = {"name": assignment.name, "student": student, "edition": assignment.edition}
+    metadata["k8sedu"] = {"homework": {**homework, RELEASE_KEY: k8sedu.__version__}}
     if assignment.with_older_asserts().has_older_asserts:
         metadata["k8sedu"]["homework"]["assert"] = "python"  # see `apply_assert_semantics`
     _expect_no_leak(assignment, data)
@@ -218,7 +220,7 @@ def draw_pictures(assignment: Assignment, data: dict[str, Any], *, student: str,
     for raw, cell in zip(data["cells"], cells, strict=True):
         if cell.kind != "code" or cell in prepared or not (cell.is_picture or cell.is_trusted):
             continue
-        with assignment.use_settings(), companion_files.reachable(assignment.notebook):
+        with using_language(assignment.language), companion_files.reachable(assignment.notebook):
             if cell.is_picture:
                 still = _draw_cell(cell.source, names)
                 forms = {"text/html": still.html, "text/plain": still.text}

@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.answers.as_python import remove_check_imports
-from k8sedu.homework.answers.submission import write_prelude
+from k8sedu.homework.answers.submission import PRELUDE
 from k8sedu.homework.assignment.assignment import Assignment, given_of
 from k8sedu.homework.assignment.notebook import SOLUTION, inside_region
 from k8sedu.homework.assignment.split import tree_of
@@ -128,7 +128,7 @@ def _find_reference_texts(
     }
     reference_values = values_of(
         list(values),
-        {"prelude": write_prelude(assignment), **cells},
+        {"prelude": PRELUDE, **cells},
         given=given,
         unsandboxed=unsandboxed,
     )

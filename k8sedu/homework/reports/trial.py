@@ -51,7 +51,7 @@ from k8sedu.homework.reports.mistakes import Mistake
 from k8sedu.homework.reports.release import make_student_notebook, write_values
 from k8sedu.homework.reports.student_functions import StudentFunctions
 from k8sedu.host.processes import pool, processors
-from k8sedu.language import inflect
+from k8sedu.language import inflect, using_language
 
 SEEDS = range(50)
 EMPTY_NOTEBOOK_INTERVAL = 10
@@ -371,7 +371,7 @@ def _check_misconceptions(
         cell._replace(source=answers.get(cell.grade_id, cell.source))
         for cell in assignment.notebook.cells
     )
-    with assignment.use_settings():
+    with using_language(assignment.language):
         examined = examine(
             assignment,
             assignment.notebook._replace(cells=cells),
