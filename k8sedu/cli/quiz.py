@@ -1,13 +1,10 @@
 """`k8sedu quiz`: write the variants of an exam and their key, for paper, Moodle and Canvas.
 
 The seed is kept in the output folder. So a second call, for another language or more variants,
-gives the same exam, and does not replace the key of sheets that are already printed.
-
-A *generator* is a version of the algorithm that draws variants from a seed. The seed file holds
-`SEED`, or `SEED --generator N` if the seed's length does not imply the generator.
+gives the same exam. No call replaces a file with other questions or answers.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
@@ -18,8 +15,7 @@ from k8sedu.cli import interruptible
 from k8sedu.cli.options import OUTPUT_FOLDER, language_option, output_option
 from k8sedu.cli.output import claim, note, outputs
 from k8sedu.host.files import write_whole
-from k8sedu.language import plural
-from k8sedu.quiz.variants import CURRENT, LEGACY, TOPICS
+from k8sedu.quiz.variants import TOPICS
 
 if TYPE_CHECKING:
     from k8sedu.outputs.kinds import Kind
@@ -38,6 +34,19 @@ class File(NamedTuple):
     write: Callable[[Edition], bytes]
     purpose: str
     has_answers: bool = True
+
+
+def _explain_generator(
+    _context: click.Context, _option: click.Parameter, value: str | None
+) -> None:
+    """Name the release for a key that prints `--generator` beside its seed."""
+    from k8sedu.quiz.seeds import UNNAMED_RELEASE
+
+    if value is not None:
+        raise click.UsageError(
+            "there is no option --generator; if your key says --generator 2, pass only its --seed,"
+            f" and if it says --generator 1, make the exam with k8sedu {UNNAMED_RELEASE}."
+        )
 
 
 @click.command(epilog=f"Topics: {', '.join(TOPICS)}.")
@@ -71,11 +80,7 @@ class File(NamedTuple):
     help="The same seed gives the same quiz, so keep it secret. By default, a random seed that is"
     " stored in the output folder and used again.",
 )
-@click.option(
-    "--generator",
-    type=click.IntRange(LEGACY, CURRENT),
-    help="How variants are drawn. Choose 1 to repeat an older quiz from your own seed.",
-)
+@click.option("--generator", hidden=True, expose_value=False, callback=_explain_generator)
 @output_option(OUTPUT_FOLDER, "Folder for the files.", default="quiz")
 def command(
     *,
@@ -86,7 +91,6 @@ def command(
     language: str,
     paper: str,
     seed: int | None,
-    generator: int | None,
     output: Path,
 ) -> None:
     """Write variants of an exam on TOPIC, with an answer key.
@@ -95,7 +99,9 @@ def command(
     """
     from k8sedu.host import progress
     from k8sedu.outputs import kinds as output_kinds
-    from k8sedu.quiz.exam import SEEDS, make
+    from k8sedu.quiz.exam import make
+    from k8sedu.quiz.replacing import check_replacement
+    from k8sedu.quiz.seeds import format_seed_file
 
     if output.suffix.lower() in {".pdf", ".xml", ".zip"} and not output.is_dir():
         raise click.UsageError(
@@ -104,38 +110,32 @@ def command(
     topics = (topic, *more_topics)
     name = "+".join(topics)
     seed_file = output / f"{name}.seed"
-    stored_seed, stored_generator = _read_stored_seed(seed_file)
-    if generator is None and seed in (None, stored_seed):
-        # The stored seed gives the same quiz only with the stored generator.
-        generator = stored_generator
+    stored_seed = _read_stored_seed(seed_file)
+    if None not in (seed, stored_seed) and seed != stored_seed:
+        raise click.ClickException(
+            f"{seed_file} has the seed of another exam, and is never replaced; omit --seed to repeat"
+            " that exam, or choose another folder with -o"
+        )
     stem = name if language == "en" else f"{name}-{language}"
     files = {
         output / f"{stem}{file.ending}": file for file in _list_files(formats or FORMATS, paper)
     }
     targets = {path: claim(path, file.kind) for path, file in files.items()}
     seed_target = claim(seed_file, output_kinds.QUIZ_SEED)
-    _check_variant_count(files, variants)
     with interruptible():
         quiz_seed = stored_seed if seed is None else seed
-        quiz = make(topics, variants=variants, seed=quiz_seed, generator=generator)
+        quiz = make(topics, variants=variants, seed=quiz_seed)
         with progress.doing("Writing the quiz"):
             contents = {path: file.write(quiz.edition(language)) for path, file in files.items()}
+    for path, content in contents.items():
+        check_replacement(path, content, may_drop_variants=outputs().force)
     output.mkdir(parents=True, exist_ok=True)
-    if stored_seed is not None and (stored_seed, stored_generator) != (quiz.seed, quiz.generator):
-        options = f"--generator {stored_generator} --seed {stored_seed}"
-        note(f"{output} had another quiz on {name}; {options} makes that one again")
-    is_implied = quiz.generator == _implied_generator(quiz.seed)
-    suffix = "" if is_implied else f" --generator {quiz.generator}"
-    write_whole(seed_target, f"{quiz.seed}{suffix}\n", private=True)
+    if stored_seed is None:
+        write_whole(seed_target, format_seed_file(quiz.seed), private=True)
     for path, content in contents.items():
         write_whole(targets[path], content, private=files[path].has_answers)
         click.echo(f"{path}: {files[path].purpose}.", err=True)
     click.echo(f"{seed_file}: the seed of this quiz; keep it as secret as the key.", err=True)
-    if quiz.generator == LEGACY:
-        note("these variants of 0.4.0 are easier to guess; for a new exam, use a new folder")
-    elif generator is None and quiz.seed not in SEEDS:
-        # `SEEDS` is the range of random seeds, so this one is the user's own.
-        note(f"to repeat a quiz that 0.4.0 made from this seed, add --generator {LEGACY}")
     if seed is not None and abs(seed) < _MIN_SECRET_SEED:
         note(
             f"students can guess --seed {seed} and make the key; for an exam, omit --seed and use a"
@@ -143,43 +143,15 @@ def command(
         )
 
 
-def _check_variant_count(paths: Iterable[Path], variants: int) -> None:
-    """Refuse to replace a file with more variants, because their sheets may be printed."""
-    from k8sedu.quiz.coverage import count_variants
-
-    if outputs().force:
-        return
-    counts = {path: count_variants(path) for path in paths}
-    largest = max(counts, key=lambda path: counts[path] or 0)
-    if (max_count := counts[largest] or 0) > variants:
-        raise click.ClickException(
-            f"{largest} has {plural(max_count, 'variant')}, but the new quiz has only {variants};"
-            f" use --variants {max_count} or another folder, or replace it with --force"
-        )
-    for path, count in counts.items():
-        if count is None:
-            raise click.ClickException(
-                f"{path} may have more variants than the new quiz; use another folder, or replace"
-                " it with --force"
-            )
-
-
-def _implied_generator(seed: int) -> int:
-    """Return the generator of a seed file that names none, like every seed file of 0.4.0."""
-    from k8sedu.quiz.exam import SEEDS
-
-    return CURRENT if seed in SEEDS else LEGACY
-
-
-def _read_stored_seed(path: Path) -> tuple[int | None, int | None]:
-    """Return the seed and generator of an earlier call. `claim` reports any other content."""
+def _read_stored_seed(path: Path) -> int | None:
+    """Return the seed of an earlier call. `claim` reports any other content."""
     from k8sedu.outputs.kinds import QUIZ_SEED
+    from k8sedu.quiz.seeds import parse_seed_file
 
     outputs().updates(path)
     if path.is_file() and QUIZ_SEED.has_form(content := path.read_bytes()):
-        seed, _, generator = content.partition(b"--generator")
-        return int(seed), int(generator or _implied_generator(int(seed)))
-    return None, None
+        return parse_seed_file(content.decode(), str(path))
+    return None
 
 
 def _list_files(formats: tuple[str, ...], paper: str) -> Iterator[File]:

@@ -15,7 +15,6 @@ from k8sedu.course.reader.copies import install_lessons as install_lessons  # no
 from k8sedu.course.steps.attempts import KERNEL
 from k8sedu.course.steps.predictions import Comparison, Kind, Memory, Prediction, Text, question_of
 from k8sedu.course.steps.verdict import verdict as verdict  # noqa: PLC0414 (lessons call it)
-from k8sedu.defaults import FIRST_CORRECTED, ORIGINAL, require_defaults, set_defaults
 from k8sedu.errors import ViolationWarning
 from k8sedu.host.format_numbers import report_unsaved
 from k8sedu.host.running_notebook import cell_id, find_user_names, follow_cells
@@ -39,18 +38,6 @@ NEW_EDITION = Words(
     " run `k8sedu lab` again.",
     "这份副本仍可使用，但本课已有新版：给这个笔记本改个名，再运行一次 `k8sedu lab` 即可获得。",
 )
-EDITION_DEFAULTS = {
-    ("borg", 3): FIRST_CORRECTED,
-    ("hpa", 2): FIRST_CORRECTED,
-    ("kube_proxy_modes", 3): FIRST_CORRECTED,
-    ("kube_scheduler", 3): FIRST_CORRECTED,
-    ("kubelet", 2): FIRST_CORRECTED,
-    ("one_cluster", 2): FIRST_CORRECTED,
-    ("service_and_endpoints", 3): FIRST_CORRECTED,
-}
-"""An earlier edition of a lesson → the defaults that it shipped with, unless they are the original
-ones.
-"""
 
 
 def speak(folder: Path | None = None) -> str:
@@ -95,17 +82,13 @@ def begin(
 
 
 def _support_earlier_edition(lesson: str, edition: int) -> None:
-    """Give an edition the defaults that its text describes. An earlier one offers the new one."""
+    """Let an earlier edition offer the new one."""
     from k8sedu.course.source import newest_edition
     from k8sedu.course.steps.forms import html
     from k8sedu.course.steps.predictions import display
 
     if edition not in range(1, newest_edition(lesson)):
-        if edition > 1:
-            # Actions that were stored in an earlier edition must not bring back its older labs.
-            require_defaults(FIRST_CORRECTED)
         return
-    set_defaults(EDITION_DEFAULTS.get((lesson, edition), ORIGINAL).version)
     # The reader of a page or a deck has no notebook to rename.
     if _Current.progress().is_on:
         text = NEW_EDITION.in_()

@@ -160,5 +160,9 @@ DATA_KUBECONFIG = Kind("a kubeconfig", _has_one_cluster, guards_edits=False)
 QUIZ_PDF = Kind("a quiz", form(rb"%PDF", rb"/Creator \(k8sedu quiz\)"))
 MOODLE_QUIZ = Kind("a quiz", form(rb"<\?xml .*\n<quiz>\s*<!-- k8sedu quiz "))
 QTI_QUIZ = Kind("a quiz", lambda data: b'identifier="k8sedu_' in member(data, "imsmanifest.xml"))
-QUIZ_SEED = Kind("a seed", form(rb"-?\d{1,100}(\s+--generator [12])?\s*\Z"), guards_edits=False)
+QUIZ_SEED = Kind(
+    "a seed",
+    form(rb"-?\d{1,100}(\s+(--generator [12]|k8sedu \d{1,4}\.\d{1,4}\.[\w.+]+))?\s*\Z"),
+    guards_edits=False,
+)
 """A lecturer may paste the seed of a key into this file."""

@@ -4,11 +4,10 @@ Read in this order:
 
 1. `model`: topics, variants, questions and choices
 2. `topics`: one module for each topic; the models compute the answers
-3. `variants`, `balance`, `exam`: drawing different variants from a seed, and saving them
-4. `edition`: the variants in one language, as the writers get them; `former_words`: the wording
-   of sheets that earlier releases printed
+3. `seeds`, `variants`, `balance`, `exam`: drawing different variants from a seed, and saving them
+4. `edition`: the variants in one language, as the writers get them
 5. `typesetting`, `sheets`: PDF; `markup`, `moodle`, `qti`: Moodle and Canvas
-6. `coverage`: how many variants an existing file has
+6. `replacing`: which existing files a new one may replace
 
 >>> from k8sedu import quiz
 >>> quiz.make("autoscaling", variants=2)

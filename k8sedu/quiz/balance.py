@@ -28,7 +28,7 @@ SLIP_COST = 100
 def add_distractors(
     asked: Question, wrong: Sequence[Choice], slips: Iterable[Choice] = (), *, trap: object = None
 ) -> Question:
-    """Return a question with all its distractors. Only generator 1 keeps the choices of `asked`.
+    """Return a question with all its distractors. `Balance` later picks three of them.
 
     `trap` is the value of the wrong choice that every variant offers; by default, the first.
     """

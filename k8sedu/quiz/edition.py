@@ -4,9 +4,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from k8sedu.language import LANGUAGES, Words, localize
-from k8sedu.quiz.former_words import apply_legacy_wording
 from k8sedu.quiz.model import Choice, Question, Text, Topic, Variant
-from k8sedu.quiz.variants import CURRENT, LEGACY
 from k8sedu.sim.seeds import derive
 
 CORRECT = Words("Correct. {}", "正确。{}")
@@ -32,15 +30,13 @@ class Edition(NamedTuple):
     variants: tuple[Variant, ...]
     seed: int
     language: str
-    generator: int = CURRENT
 
     @property
     def code(self) -> str:
-        """Six characters that identify the seed, the generator and the topic. Students may see
-        them, because they are too few to reveal the seed.
+        """Six characters that identify the seed and the topic. Students may see them, because they
+        are too few to reveal the seed.
         """
-        purpose = "code" if self.generator == LEGACY else f"code {self.generator}"
-        return f"{derive(self.seed, purpose, self.topic.name) >> 40:06X}"
+        return f"{derive(self.seed, 'code 2', self.topic.name) >> 40:06X}"
 
     @property
     def title(self) -> str:
@@ -52,14 +48,15 @@ class Edition(NamedTuple):
         that the sheet asks, because another release may draw other questions from the same seed.
         It is the same in both languages, and for any number of variants.
         """
-        texts: list[Text] = []
-        pairs = zip(variant.sections, self.topic.parts or (self.topic,), strict=True)
-        sections = [apply_legacy_wording(section, topic) for section, topic in pairs]
-        for section in sections:
-            texts += [section.situation, section.listing, section.description]
-        for question in (question for section in sections for question in section.questions):
-            texts += [question.text, *(choice.text for choice in question.choices)]
-        words = (localize(text, language) for text in texts for language in LANGUAGES)
+        situations: list[Text] = []
+        questions: list[Text] = []
+        for section, topic in zip(variant.sections, self.topic.parts or (self.topic,), strict=True):
+            situation = _spell_for_code(section.situation, topic)
+            situations += [situation, section.listing, section.description]
+            for question in section.questions:
+                texts = (question.text, *(choice.text for choice in question.choices))
+                questions += [_spell_for_code(text, topic) for text in texts]
+        words = (localize(text, code) for text in situations + questions for code in LANGUAGES)
         return f"{self.code}-{derive(self.seed, 'sheet', *words) >> 48:04X}"
 
     def translate(self, text: Text, *values: object) -> str:
@@ -78,6 +75,15 @@ class Edition(NamedTuple):
         rows = [_list_entries(number, variant) for number, variant in enumerate(self.variants, 1)]
         for number, column in enumerate(zip(*rows, strict=False), 1):
             yield number, list(column)
+
+
+def _spell_for_code(text: Text, topic: Topic) -> Text:
+    """Return a text as the code of a sheet counts it. Some printed sheets have another Chinese word
+    for etcd's revision, and must still match their key.
+    """
+    if isinstance(text, Words) and topic.name in {"revisions", "transactions", "leases"}:
+        return text._replace(zh=text.zh.replace("修订版本", "版本号"))
+    return text
 
 
 def _list_entries(number: int, variant: Variant) -> Iterator[Entry]:

@@ -4,7 +4,6 @@ k8sedu is public, so a fixed default seed would give every student the lecturer'
 seed, a quiz therefore gets a new one that cannot be guessed.
 """
 
-import secrets
 from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import islice
@@ -19,22 +18,19 @@ from k8sedu.language import language as chosen_language
 from k8sedu.quiz import moodle, qti, sheets
 from k8sedu.quiz.edition import Edition
 from k8sedu.quiz.model import QuizError, Topic, Variant
-from k8sedu.quiz.variants import CURRENT, LEGACY, combine_topics, topic_named, variants_of
+from k8sedu.quiz.replacing import check_replacement
+from k8sedu.quiz.seeds import check_seed, new_seed
+from k8sedu.quiz.variants import combine_topics, topic_named, variants_of
 from k8sedu.stage.rendering.fonts import explain_missing, unlisted_letters
-
-SEEDS = range(10**22, 10**23)
-LEGACY_SEEDS = range(10**17, 10**18)
-"""The random seeds of 0.4.0. Their length identifies them, even when copied from a printed key."""
 
 
 @dataclass(frozen=True, slots=True, repr=False)
 class Quiz:
-    """The variants of an exam, and the seed and generator that make them again."""
+    """The variants of an exam, and the seed that makes them again."""
 
     topic: Topic
     variants: tuple[Variant, ...]
     seed: int
-    generator: int = CURRENT
 
     def __repr__(self) -> str:
         """Leave out the seed and the answers, because a notebook may be on the projector."""
@@ -49,16 +45,14 @@ class Quiz:
         code = chosen_language() if language is None else check_language_code(language)
         if missing := unlisted_letters(self.topic.title.in_(code)):
             raise QuizError(explain_missing(missing))
-        return Edition(
-            self.topic, self.variants, self.seed, language=code, generator=self.generator
-        )
+        return Edition(self.topic, self.variants, self.seed, language=code)
 
     def save(self, path: str | Path, *, language: str | None = None, paper: str = "a4") -> Path:
         """Write what the suffix says, and return the path: `.pdf` for the students' sheets, `.xml`
         for Moodle, `.zip` for Canvas (QTI 1.2). `paper` is "a4" or "letter".
 
         Raises:
-            QuizError: the suffix or the paper is unknown.
+            QuizError: the suffix or the paper is unknown, or the file holds another exam.
         """
         path = Path(path)
         edition = self.edition(language)
@@ -74,6 +68,7 @@ class Quiz:
                     f"cannot save a quiz as {path.name!r}, expected .pdf (paper), .xml (Moodle) or"
                     " .zip (Canvas)"
                 )
+        check_replacement(path, content)
         # The files for Moodle and Canvas contain the answers.
         write_whole(path, content, private=path.suffix.lower() != ".pdf")
         return path
@@ -82,12 +77,15 @@ class Quiz:
         """Write the answer key with its reasons as a PDF, and return the path.
 
         Raises:
-            QuizError: the suffix is not `.pdf`, or the paper is unknown.
+            QuizError: the suffix is not `.pdf`, the paper is unknown, or the file holds another
+                exam.
         """
         path = Path(path)
         if path.suffix.lower() != ".pdf":
             raise QuizError(f"cannot save an answer key as {path.name!r}, expected .pdf")
-        write_whole(path, sheets.write_key(self.edition(language), paper), private=True)
+        content = sheets.write_key(self.edition(language), paper)
+        check_replacement(path, content)
+        write_whole(path, content, private=True)
         return path
 
 
@@ -96,12 +94,10 @@ def make(
     *,
     variants: int = 20,
     seed: int | None = None,
-    generator: int | None = None,
 ) -> Quiz:
     """Return different variants of an exam on a topic, or on a list of topics.
 
-    The same seed gives the same variants. `generator=1` draws them as 0.4.0 did, and is the default
-    for that release's random seeds, which have 18 digits.
+    The same seed gives the same variants.
 
     >>> quiz = make("rollouts", variants=4, seed=1)
     >>> quiz
@@ -110,7 +106,8 @@ def make(
     ['A', 'B', 'C', 'D']
 
     Raises:
-        QuizError: a topic is unknown or repeated, or a number is not valid.
+        QuizError: a topic is unknown or repeated, a number is not valid, or the seed belongs to an
+            exam that only another release makes.
     """
     topics = [topic] if isinstance(topic, str) or not isinstance(topic, Iterable) else list(topic)
     combined_topic = combine_topics(
@@ -124,24 +121,15 @@ def make(
         raise QuizError(f"seed is {seed!r:.60}, expected a whole number")
     if abs(seed) >= 10**limits.DIGITS.most:
         raise limits.DIGITS.error("the seed is too long")
-    if generator is None:
-        generator = LEGACY if int(seed) in LEGACY_SEEDS else CURRENT
-    if generator not in (LEGACY, CURRENT):
-        raise QuizError(f"generator is {generator!r:.60}, expected {LEGACY} or {CURRENT}")
-    new_variants = islice(variants_of(combined_topic, int(seed), generator=generator), variants)
+    check_seed(int(seed))
+    new_variants = islice(variants_of(combined_topic, int(seed)), variants)
     label = Words("Making the quiz", "正在出题")
     unit = Words("variants", "份")
     return Quiz(
         combined_topic,
         tuple(progress.collect_with_progress(label, new_variants, variants, unit)),
         int(seed),
-        generator,
     )
-
-
-def new_seed() -> int:
-    """Return a seed that nobody can guess or search for."""
-    return SEEDS.start + secrets.randbelow(SEEDS.stop - SEEDS.start)
 
 
 def _is_integer(value: object) -> bool:

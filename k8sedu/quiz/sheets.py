@@ -37,16 +37,14 @@ KEY_SIZE = 9
 INDENT = 20
 FIGURE_LETTERS = 13.5
 """A figure is scaled so that letters of this many px are as large as the text."""
-SUBJECT = "Variants: {}"
-"""The PDF property from which `coverage` reads the number of variants."""
 
 NAME = Words("Name", "姓名")
 STUDENT = Words("Student ID", "学号")
 ADVICE = Words("Mark one answer for each question.", "以下均为单项选择题，请标出你的答案。")
 KEY = Words("{}: answer key", "{}：参考答案")
 ORIGIN = Words(
-    "Made with k8sedu {} and `--seed {}` `--generator {}`. Keep the seed as secret as this key.",
-    "由 k8sedu {} 以 `--seed {}` `--generator {}` 生成。随机种子和答案一样需要保密。",
+    "Made with k8sedu {} and `--seed {}`. Keep the seed as secret as this key.",
+    "由 k8sedu {} 以 `--seed {}` 生成。随机种子和答案一样需要保密。",
 )
 PAGE = Words("Page {} of {}", "第 {} 页，共 {} 页")
 
@@ -77,14 +75,14 @@ def write(edition: Edition, paper: str) -> bytes:
     for number, (variant, pages) in enumerate(zip(edition.variants, sheets, strict=True), 1):
         heading = (title, edition.translate(VARIANT, number))
         framed += _frame_pages(edition, pages, heading, size, edition.sheet_code(variant))
-    return pdf(framed, size, edition.title, SUBJECT.format(len(edition.variants)))
+    return pdf(framed, size, edition.title)
 
 
 def write_key(edition: Edition, paper: str) -> bytes:
     """Return the key: the right letters of all variants, then the reason for every choice."""
     size = size_of(paper)
     title = edition.translate(KEY, edition.translate(edition.topic.title))
-    origin = edition.translate(ORIGIN, __version__, edition.seed, edition.generator)
+    origin = edition.translate(ORIGIN, __version__, edition.seed)
     blocks = [paragraph(origin, TEXT_WIDTH, KEY_SIZE), Block(8)]
     blocks += _typeset_answer_table(edition)
     for number, variant in enumerate(edition.variants, 1):
@@ -95,7 +93,7 @@ def write_key(edition: Edition, paper: str) -> bytes:
         blocks += [stack_blocks((heading, first)), *others]
     pages = paginate_blocks(blocks, _content_height(size))
     framed = _frame_pages(edition, pages, (title, ""), size, edition.code)
-    return pdf(framed, size, title, SUBJECT.format(len(edition.variants)))
+    return pdf(framed, size, title)
 
 
 def _content_height(size: tuple[float, float]) -> float:

@@ -202,10 +202,10 @@ def paginate_blocks(blocks: Iterable[Block], page_height: float) -> list[Block]:
     return pages
 
 
-def pdf(pages: Iterable[Block], size: tuple[float, float], title: str, subject: str = "") -> bytes:
+def pdf(pages: Iterable[Block], size: tuple[float, float], title: str) -> bytes:
     """Return a PDF without a date, so that the same pages give the same file."""
     file = io.BytesIO()
-    metadata = {"Title": title, "Subject": subject, "Creator": "k8sedu quiz", "CreationDate": None}
+    metadata = {"Title": title, "Creator": "k8sedu quiz", "CreationDate": None}
     with mpl.rc_context(), PdfPages(file, metadata=metadata) as writer:
         mpl.rcdefaults()  # the user's style could crop the pages or change the type of the fonts
         for page in pages:

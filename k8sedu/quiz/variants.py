@@ -1,22 +1,18 @@
 """Draw the variants of a topic: all different, with the right answers spread over the letters.
 
 Each variant has its own stream of random numbers, so asking for more variants with the same seed
-keeps the earlier ones. With `is_legacy`, a topic must keep the texts of 0.4.0, and use random
-numbers in the same order.
+keeps the earlier ones. A seed must give the same variants in every release, so a topic must keep
+its texts, and use random numbers in the same order.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from functools import partial
 from importlib import import_module
-from inspect import signature
 from itertools import count
 
-from k8sedu.defaults import ORIGINAL, use_defaults
 from k8sedu.language import Words, plural
 from k8sedu.quiz.balance import Balance
-from k8sedu.quiz.former_words import apply_legacy_wording
 from k8sedu.quiz.model import CHOICES, Question, QuizError, Topic, UnsuitableError, Variant
 from k8sedu.sim.seeds import stream
 
@@ -34,10 +30,6 @@ TOPICS = (
 
 ATTEMPTS = 2_000
 """How often one variant is drawn before the topic counts as exhausted."""
-
-LEGACY = 1
-"""The generator of 0.4.0. Its answers can be guessed, but printed sheets still need their key."""
-CURRENT = 2
 
 
 def topic_named(name: str) -> Topic:
@@ -77,43 +69,31 @@ def _combine_variants(*parts: Variant) -> Variant:
     return replace(parts[0], questions=questions, parts=parts)
 
 
-def variants_of(topic: Topic, seed: int, *, generator: int = CURRENT) -> Iterator[Variant]:
+def variants_of(topic: Topic, seed: int) -> Iterator[Variant]:
     """Yield the variants of a topic, each with another situation, without end.
 
     Raises:
         QuizError: the topic has no further situation.
     """
     if topic.parts:
-        streams = (variants_of(part, seed, generator=generator) for part in topic.parts)
+        streams = (variants_of(part, seed) for part in topic.parts)
         yield from map(_combine_variants, *streams, strict=False)
         return
-    draw: Callable[..., Variant] = topic.draw
-    if generator == LEGACY and "is_legacy" in signature(draw).parameters:
-        topic = replace(topic, draw=partial(draw, is_legacy=True))
     seen: set[object] = set()
     random = stream(seed, "balance", topic.name)
     balances: dict[str, Balance] = defaultdict(lambda: Balance(random))
     for number in count():
-        variant = _draw_unseen_variant(topic, seed, number, seen, generator)
-        questions = variant.questions
-        if generator != LEGACY:
-            questions = tuple(
-                balances[question.kind].pick_choices(question) for question in questions
-            )
-        questions = tuple(_order_choices(question, topic, seed, number) for question in questions)
-        variant = replace(variant, questions=questions)
-        yield apply_legacy_wording(variant, topic) if generator == LEGACY else variant
+        variant = _draw_unseen_variant(topic, seed, number, seen)
+        balanced = [balances[asked.kind].pick_choices(asked) for asked in variant.questions]
+        questions = tuple(_order_choices(asked, topic, seed, number) for asked in balanced)
+        yield replace(variant, questions=questions)
 
 
-def _draw_unseen_variant(
-    topic: Topic, seed: int, number: int, seen: set[object], generator: int
-) -> Variant:
+def _draw_unseen_variant(topic: Topic, seed: int, number: int, seen: set[object]) -> Variant:
     random = stream(seed, "quiz", topic.name, number)
     for _ in range(ATTEMPTS):
         try:
-            # Both generators shipped with these defaults, and a printed sheet must keep its key.
-            with use_defaults(ORIGINAL.version):
-                variant = topic.draw(random)
+            variant = topic.draw(random)
         except UnsuitableError:
             continue
         coincidences = (
@@ -121,7 +101,7 @@ def _draw_unseen_variant(
             for question in variant.questions
             for mistake in question.mistakes
         )
-        if generator != LEGACY and any(coincidences):
+        if any(coincidences):
             continue  # a misconception would earn a point
         visible_texts = (variant.situation, variant.listing, variant.description)
         if visible_texts not in seen:

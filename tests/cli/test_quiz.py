@@ -1,14 +1,13 @@
 """`k8sedu quiz`: its files, and the seed that keeps a key secret and valid."""
 
 import os
-import shutil
 from pathlib import Path
 
 import pytest
 from click.testing import CliRunner, Result
 
+from k8sedu import __version__
 from k8sedu.cli import main
-from k8sedu.quiz.coverage import count_variants
 
 
 @pytest.fixture(autouse=True)
@@ -42,18 +41,25 @@ def test_the_same_call_elsewhere_gives_another_quiz() -> None:
         call(f"--format moodle -o {name}/exam")
         files.append(Path(name, "exam", "rollouts-moodle.xml").read_bytes())
     assert files[0] == files[2] != files[1]
-    seed = Path("lecturer/exam/rollouts.seed").read_text(encoding="utf-8")
+    seed, release = Path("lecturer/exam/rollouts.seed").read_text(encoding="utf-8").splitlines()
+    assert release == f"k8sedu {__version__}"
     assert "note" not in call(f"--format moodle --seed {seed}").stderr
     assert Path("quiz/rollouts-moodle.xml").read_bytes() == files[0]
 
 
-def test_a_replaced_or_weak_seed_is_noted() -> None:
-    """The seed of sheets that may be printed is not lost silently."""
-    call("--format qti")
-    earlier = int(Path("quiz/rollouts.seed").read_text(encoding="utf-8"))
-    said = call("--format qti --seed 1").stderr
-    assert f"--seed {earlier} makes that one again" in said
-    assert "students can guess --seed 1" in said
+def refuse(options: str = "") -> str:
+    """Expect a call to fail without changing a file, and return its message."""
+    before = {path: path.read_bytes() for path in Path("quiz").iterdir()}
+    answer = CliRunner().invoke(main, f"quiz rollouts --variants 1 {options}".split())
+    assert answer.exit_code == 1
+    assert {path: path.read_bytes() for path in Path("quiz").iterdir()} == before
+    return answer.stderr
+
+
+def test_a_stored_seed_is_never_replaced() -> None:
+    """Its sheets may be printed, even if no file of the new call exists yet."""
+    assert "students can guess --seed 1" in call("--format qti --seed 1").stderr
+    assert "has the seed of another exam" in refuse("--format moodle --seed 2 --force")
 
 
 @pytest.mark.parametrize(
@@ -61,6 +67,8 @@ def test_a_replaced_or_weak_seed_is_noted() -> None:
     [
         ("quiz raft", 2, "'raft' is not one of 'elections', "),
         ("quiz rollouts rollouts", 1, "expected one or more different topics"),
+        ("quiz rollouts --seed 11 --generator 1", 2, "make the exam with k8sedu 0.9.0"),
+        ("quiz rollouts --seed 400400400400400400", 1, "key with k8sedu 0.9.0"),
         ("quiz rollouts --variants 0", 2, "--variants"),
         ("quiz rollouts --variants 2000", 1, "variants is 2,000, but the limit is 500 variants"),
     ],
@@ -81,26 +89,25 @@ def test_a_file_name_does_not_become_a_folder() -> None:
 
 
 @pytest.mark.parametrize("form", ["pdf", "moodle", "qti"])
-def test_a_larger_key_is_replaced_only_by_force(form: str) -> None:
-    """This also holds after the sheets were moved away for printing."""
-    call(f"--format {form} --variants 2")
-    Path("quiz/rollouts.pdf").unlink(missing_ok=True)
-    before = {path: path.read_bytes() for path in Path("quiz").iterdir()}
-    answer = CliRunner().invoke(main, ["quiz", "rollouts", "--variants", "1"])
-    assert answer.exit_code == 1
-    assert "has 2 variants, but the new quiz has only 1" in answer.stderr
-    assert {path: path.read_bytes() for path in Path("quiz").iterdir()} == before
+def test_a_file_is_replaced_only_by_the_same_variants(form: str) -> None:
+    """It may gain variants, and lose some by force. Without the seed, the next exam is another."""
+    call(f"--format {form}")
+    call(f"--format {form} --variants 2 --paper letter")
+    Path("quiz/rollouts.pdf").unlink(missing_ok=True)  # moved away for printing
+    assert "has 2 variants, but the new quiz has only 1" in refuse(f"--format {form}")
     call(f"--format {form} --force")
+    Path("quiz/rollouts.pdf").unlink(missing_ok=True)
+    Path("quiz/rollouts.seed").unlink()
+    assert "has other questions or answers" in refuse(f"--format {form} --force")
 
 
-def test_the_files_of_0_4_0_are_protected_too() -> None:
-    """Their key states no number of variants, so the sheets beside it are counted."""
-    shutil.copytree(Path(__file__).parents[1] / "compat" / "0.4.0" / "quiz", "quiz")
-    line = ["quiz", "elections", "--variants", "1", "--format"]
-    files = [path for path in Path("quiz").iterdir() if path.suffix != ".seed"]
-    assert [count_variants(path) for path in files] == [1] * 4
-    Path("quiz/elections.pdf").unlink()
-    assert "may have more variants" in CliRunner().invoke(main, [*line, "pdf"]).stderr
+@pytest.mark.parametrize("damage", [(b'fraction="100"', b'fraction="0"'), (b"</quiz>", b"")])
+def test_a_corrected_or_damaged_file_is_not_replaced(damage: tuple[bytes, bytes]) -> None:
+    """The seed is the same, but the answers in the file are not."""
+    call("--format moodle")
+    bank = Path("quiz/rollouts-moodle.xml")
+    bank.write_bytes(bank.read_bytes().replace(*damage, 1))
+    assert "has other questions or answers" in refuse("--format moodle --format qti --force")
 
 
 @pytest.mark.skipif(os.name == "nt", reason="Windows has no such permissions")
@@ -113,19 +120,31 @@ def test_only_the_owner_can_read_answers() -> None:
     assert readable <= {"rollouts.pdf"}
 
 
-def test_a_folder_remembers_the_generator_of_its_seed() -> None:
-    """A seed that was typed into 0.4.0 keeps its quiz, and so does the same seed typed today."""
+@pytest.mark.parametrize(
+    ("text", "release"),
+    [
+        ("11\r\n", "0.9.0"),
+        (f"{10**22} --generator 1\n", "0.9.0"),
+        (f"{10**22}\nk8sedu 0.99.1\n", "0.99.1"),
+    ],
+)
+def test_the_seed_of_other_variants_names_its_release(text: str, release: str) -> None:
+    """It also does so if the seed is typed again."""
+    Path("quiz").mkdir()
+    Path("quiz/rollouts.seed").write_bytes(text.encode())
+    assert f"key with k8sedu {release}," in refuse()
+    assert f"key with k8sedu {release}," in refuse(f"--seed {text.split(maxsplit=1)[0]}")
 
-    def bank(name: str, options: str = "") -> bytes:
-        call(f"--format moodle -o {name} {options}")
-        return Path(name, "rollouts-moodle.xml").read_bytes()
 
-    Path("old").mkdir()
-    Path("old/rollouts.seed").write_bytes(b"11\r\n")
-    old = bank("old")
-    assert old == bank("old", "--seed 11") == bank("again", "--seed 11 --generator 1")
-    assert old != bank("new", "--seed 11") == bank("new")
-    assert "--generator 1 --seed 11 makes" in call("--format qti -o old --generator 2").stderr
+def test_a_chosen_seed_is_read_from_its_file() -> None:
+    """Instead of a release, the file may have the number of the generator."""
+    Path("quiz").mkdir()
+    Path("quiz/rollouts.seed").write_bytes(b"11 --generator 2\n")
+    call("--format moodle")
+    call("--format moodle --seed 11 -o typed")
+    call("--format moodle -o typed")
+    stored, typed = (Path(name, "rollouts-moodle.xml").read_bytes() for name in ("quiz", "typed"))
+    assert stored == typed
 
 
 def test_several_topics_make_one_exam() -> None:

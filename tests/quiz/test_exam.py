@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from k8sedu import K8sEduError, quiz
-from k8sedu.quiz.coverage import count_variants
 from k8sedu.quiz.markup import png
+from k8sedu.quiz.replacing import read_variants
 
 
 def test_without_a_seed_nobody_gets_the_same_quiz() -> None:
@@ -30,7 +30,7 @@ def test_a_seed_gives_the_same_file_in_the_format_of_its_suffix(
 ) -> None:
     """No date or random identifier gets into a file."""
     first, again, other = (
-        quiz.make("rollouts", variants=1, seed=seed).save(tmp_path / name).read_bytes()
+        quiz.make("rollouts", variants=1, seed=seed).save(tmp_path / f"{seed}{name}").read_bytes()
         for seed in (1, 1, 2)
     )
     assert first.startswith(start)
@@ -43,7 +43,7 @@ def test_a_seed_gives_the_same_file_in_the_format_of_its_suffix(
         ({"topic": "raft"}, "unknown quiz topic 'raft', expected one of elections, "),
         ({"topic": []}, "expected one or more different topics"),
         ({"topic": ["leases", "leases"]}, "expected one or more different topics"),
-        ({"generator": 3}, "generator is 3, expected 1 or 2"),
+        ({"seed": 400400400400400400}, "make its sheets and key with k8sedu 0.9.0"),
         ({"variants": 0}, "variants is 0, expected a whole number from 1"),
         ({"variants": 2.5}, "variants is 2.5, expected a whole number"),
         ({"variants": 501}, "the limit is 500 variants"),
@@ -69,6 +69,17 @@ def test_what_cannot_be_saved_is_refused(tmp_path: Path) -> None:
     assert not list(tmp_path.iterdir())
 
 
+def test_a_key_is_not_replaced_by_another(tmp_path: Path) -> None:
+    """Neither by that of a new random seed, as when a cell runs again, nor by its own sheets."""
+    exam = quiz.make("rollouts", variants=1)
+    key = exam.save_key(tmp_path / "key.pdf")
+    content = key.read_bytes()
+    for save in (quiz.make("rollouts", variants=1).save_key, exam.save):
+        with pytest.raises(K8sEduError, match="other questions or answers"):
+            save(key)
+    assert key.read_bytes() == content
+
+
 def test_an_exam_combines_topics(tmp_path: Path) -> None:
     """In Moodle and Canvas, each question comes with the figure of its own topic and variant."""
     names = ["rollouts", "transactions"]
@@ -81,4 +92,4 @@ def test_an_exam_combines_topics(tmp_path: Path) -> None:
     with zipfile.ZipFile(exam.save(tmp_path / "a.zip")) as package:
         sources = re.findall(r'%24/(.*?)"', package.read(package.namelist()[1]).decode())
         assert list(map(package.read, sources)) == first * 4 + second * 4
-    assert [count_variants(path) for path in tmp_path.iterdir()] == [2, 2]
+    assert [len(read_variants(path.read_bytes())) for path in tmp_path.iterdir()] == [2, 2]

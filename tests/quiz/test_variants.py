@@ -70,9 +70,17 @@ def test_the_laws_catch_a_poor_topic() -> None:
     assert "tenfold: expected exactly one right choice" in quizzes.broken([poor])
 
 
-def test_the_laws_catch_the_shortcuts_of_generator_1() -> None:
-    """Its final revision is always the first plus 3, and the smallest pair is always right."""
-    variants = variants_of(topic_named("transactions"), 1, generator=1)
+def test_the_laws_catch_a_fixed_offset_from_a_given_number() -> None:
+    """A student could add 3 to the number in the situation without reading the question."""
+
+    def plus_three(random: Random) -> Variant:
+        variant = dice(random)
+        start = variant.questions[0].right.value // 10
+        choices = [Choice(str(start + offset), WHY, (start + offset, 0)) for offset in (3, 4, 5, 6)]
+        asked = question("sum", WHY, right=choices[0], wrong=choices[1:])
+        return replace(variant, questions=(asked,))
+
+    variants = variants_of(Topic("sums", WHY, plus_three), 1)
     faults = "\n".join(quizzes.broken(list(islice(variants, 4))))
-    assert "final-revision: given 0 +3 as number 0 is right in 100%" in faults
-    assert "shared-revision: choice 1 by numeric order is right in 100%" in faults
+    assert "sum: given 0 +3 as number 0 is right in 100%" in faults
+    assert "sum: choice 1 by numeric order is right in 100%" in faults

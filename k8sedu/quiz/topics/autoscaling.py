@@ -25,8 +25,6 @@ from k8sedu.quiz.topics.givens import figure_of
 from k8sedu.stage.layout.text_styles import body_text
 from k8sedu.stage.scenes.shapes import Label, Line, Rect, Shape
 
-PODS = 5
-"""The number of Pods in generator 1."""
 SYNC_MS = 15_000
 STEP_MINUTES = 2
 """The time between two labels in the right half of the figure."""
@@ -56,15 +54,10 @@ class Scaling(NamedTuple):
         """The number of Pods at noon."""
         return len(self.usage)
 
-    @property
-    def step_minutes(self) -> int:
-        """How long each recommendation lasts."""
-        return EVENING_MINUTES // len(self.recommended)
 
-
-def draw(random: Random, *, is_legacy: bool = False) -> Variant:
+def draw(random: Random) -> Variant:
     """Return an autoscaler at noon and in the evening, with four questions."""
-    facts = _generate_legacy_scaling(random) if is_legacy else _generate_scaling(random)
+    facts = _generate_scaling(random)
     noon = _compute_proposal(facts, facts.usage)
     questions = (
         _ask_utilization(facts, noon, random),
@@ -135,31 +128,6 @@ def _generate_recommendations(random: Random, max_replicas: int) -> tuple[int, .
     random.shuffle(lower)
     lower.insert(random.randint(5, 8) - early_count, peak)
     return (*counts[:early_count], *lower)
-
-
-def _generate_legacy_scaling(random: Random) -> Scaling:
-    target = random.randrange(40, 81, 10)
-    request = random.choice((200, 400, 500))
-    percent = random.randrange(60, 151, 10)
-    exact_replicas = PODS * percent / target
-    if exact_replicas.is_integer() or not PODS + 1 < exact_replicas < 2 * PODS - 1:
-        raise UnsuitableError("the scale-up needs no rounding, or is too small or too large")
-    small, large = random.sample((10, 20, 30, 40, 50), 2)
-    deviations = random.sample((-large, -small, 0, small, large), PODS)
-    usage = tuple(request * percent // 100 + difference for difference in deviations)
-    min_replicas = random.randint(2, 3)
-    max_replicas = random.randint(15, 20)
-    last, low, high, older, oldest = sorted(random.sample(range(min_replicas + 1, max_replicas), 5))
-    recommended = (oldest, older, *random.sample((low, high), 2), last)
-    return Scaling(
-        min_replicas,
-        max_replicas,
-        target,
-        request,
-        limit=2 * request,
-        usage=usage,
-        recommended=recommended,
-    )
 
 
 # -- the model -------------------------------------------------------------------------------------
@@ -358,7 +326,7 @@ def _wrong_tolerance(facts: Scaling) -> Iterator[Choice]:
 
 
 def _ask_stabilization_window(facts: Scaling, random: Random) -> Question:
-    syncs = facts.step_minutes * 60_000 // SYNC_MS
+    syncs = 60_000 // SYNC_MS  # each recommendation lasts a minute
     per_sync = [recommendation for recommendation in facts.recommended for _ in range(syncs)]
     replicas = _replicas_after(facts, facts.recommended[0], [*per_sync, facts.recommended[-1]])
     right = number_choice(
@@ -376,8 +344,8 @@ def _ask_stabilization_window(facts: Scaling, random: Random) -> Question:
 
 def _wrong_window(facts: Scaling) -> Iterator[Choice]:
     # The counts before 18:04 are outside the stabilization window; those from 18:05 on are inside.
-    oldest, *_, older = facts.recommended[: 4 // facts.step_minutes]
-    *recent, last = facts.recommended[5 // facts.step_minutes :]
+    oldest, *_, older = facts.recommended[:4]
+    *recent, last = facts.recommended[5:]
     yield number_choice(
         last,
         "The HPA scales up at once, but it scales down only to the highest count of five minutes.",
@@ -425,7 +393,7 @@ def _draw_figure(facts: Scaling) -> Iterator[Shape]:
             name, x, millicores / max(facts.usage), f"{millicores}m", width=36, role="blue"
         )
         yield Label(f"{name}/name", x, BASELINE_Y + 14, f"Pod {number + 1}")
-    width = 24 * facts.step_minutes
+    width = 24
     for step, replicas in enumerate(facts.recommended):
         share = replicas / facts.recommended[0]
         x = 326 + width // 2 + width * step
@@ -454,7 +422,7 @@ def _format_clock(minute: int) -> str:
 
 def _describe_figure(facts: Scaling) -> Words:
     usage = [f"{millicores}m" for millicores in facts.usage]
-    times = [_format_clock(minute) for minute in range(0, EVENING_MINUTES + 1, facts.step_minutes)]
+    times = [_format_clock(minute) for minute in range(EVENING_MINUTES + 1)]
     spans = [
         (times[step], times[step + 1], replicas) for step, replicas in enumerate(facts.recommended)
     ]

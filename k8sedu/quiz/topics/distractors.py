@@ -32,7 +32,7 @@ def number_question(
     wrong: Iterable[Choice],
     trap: object = None,
 ) -> Question:
-    """Return a `count_question` whose mistakes are all wrong, even in generator 1.
+    """Return a `count_question` whose mistakes are all wrong.
 
     Raises:
         UnsuitableError: a misconception leads to the right answer, or too few are left.

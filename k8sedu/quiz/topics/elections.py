@@ -3,9 +3,8 @@
 Every variant has five logs from the same kind of history, and the same two traps: one of the
 longest logs cannot win, and an entry that is on a majority may be overwritten (Figure 8).
 
-A log is the tuple of its entries' terms. `draw` draws a variant at random; with `is_legacy`, it
-repeats the variants of release 0.4.0. Each wrong choice follows from a misconception and comes with
-a reply to it. The trap is the most tempting one, and is always offered.
+A log is the tuple of its entries' terms. Each wrong choice follows from a misconception and comes
+with a reply to it. The trap is the most tempting one, and is always offered.
 
 Source: raft.pdf §5.3, §5.4.
 """
@@ -37,9 +36,9 @@ RULE = Words(
 )
 
 
-def draw(random: Random, *, is_legacy: bool = False) -> Variant:
+def draw(random: Random) -> Variant:
     """Return five logs with four questions about them."""
-    logs = _generate_logs(random, is_legacy=is_legacy)
+    logs = _generate_logs(random)
     logs_by_name = dict(zip(NAMES, logs, strict=True))
     term = max(map(max, logs))
     exam = Situation(logs_by_name, term=term)
@@ -57,7 +56,7 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
         f"各服务器日志条目的任期，从索引 1 开始。{'；'.join(log_lines)}。",
     )
     questions = (
-        _ask_votes(exam, random, is_legacy=is_legacy),
+        _ask_votes(exam, random),
         _ask_electable(exam, random),
         _ask_survival(exam, random),
         _ask_deleted_entries(exam, random),
@@ -71,7 +70,7 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     )
 
 
-def _generate_logs(random: Random, *, is_legacy: bool) -> list[Terms]:
+def _generate_logs(random: Random) -> list[Terms]:
     """Return the logs after three leaders, in a random order.
 
     The first leader writes many entries, and sends a few to one follower. The second is elected
@@ -82,28 +81,23 @@ def _generate_logs(random: Random, *, is_legacy: bool) -> list[Terms]:
     )
     # The first leader sends `sent_count` entries and keeps `unsent_count`. The next two leaders
     # write `second_count` and `third_count`, of which the follower gets `follower_count`.
-    common = (1, *[initial_term] * random.randint(1, 3 if is_legacy else 4))
-    sent_count = random.randint(1, 2 if is_legacy else 4)
+    common = (1, *[initial_term] * random.randint(1, 4))
+    sent_count = random.randint(1, 4)
     replicated = common + (first_term,) * sent_count
-    if is_legacy:
-        second_count = random.randint(1, 3)
-        follower_count, third_count = sorted(random.sample((1, 2, 3), 2))
-        unsent_count = third_count + random.randint(1, 2)
-    else:
-        # None, one or both of the earlier leaders have a longer log than the last one.
-        longer_terms = random.sample((first_term, second_term), random.randint(0, 2))
-        follower_count = 1
-        third_count = random.randint(3, 5)
-        unsent_count = (
-            third_count + random.randint(1, 3)
-            if first_term in longer_terms
-            else random.randrange(2, third_count)
-        )
-        second_count = (
-            sent_count + third_count + 1
-            if second_term in longer_terms
-            else random.randrange(1, sent_count + third_count)
-        )
+    # None, one or both of the earlier leaders have a longer log than the last one.
+    longer_terms = random.sample((first_term, second_term), random.randint(0, 2))
+    follower_count = 1
+    third_count = random.randint(3, 5)
+    unsent_count = (
+        third_count + random.randint(1, 3)
+        if first_term in longer_terms
+        else random.randrange(2, third_count)
+    )
+    second_count = (
+        sent_count + third_count + 1
+        if second_term in longer_terms
+        else random.randrange(1, sent_count + third_count)
+    )
     first_leader = replicated + (first_term,) * unsent_count
     second_leader = common + (second_term,) * second_count
     third_leader = replicated + (third_term,) * third_count
@@ -135,12 +129,10 @@ def _add_server_distractors(draft: Question, wrong: list[Choice], names: Iterabl
     )
 
 
-def _ask_votes(exam: Situation, random: Random, *, is_legacy: bool) -> Question:
+def _ask_votes(exam: Situation, random: Random) -> Question:
     # Take the second most up-to-date log, the follower's. For any other candidate, comparing only
     # the last terms would give the right answer.
-    candidate = (
-        random.choice(_sort_by_recency(exam)[2:4]) if is_legacy else _sort_by_recency(exam)[3]
-    )
+    candidate = _sort_by_recency(exam)[3]
     ballot = exam.ballots[candidate.name]
     others = [server for server in exam.servers if server is not candidate]
     mistakes = _list_wrong_voting_rules(candidate.log, random)

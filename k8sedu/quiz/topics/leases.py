@@ -3,8 +3,7 @@
 In every variant, lease 1 expires under the old leader while its client is cut off, and lease 2
 outlives its deadline because the new leader restarts the countdown.
 
-`draw` draws a variant at random; with `is_legacy`, it repeats the variants of release 0.4.0. Each
-wrong choice follows from a misconception and comes with a reply. The trap is the most tempting
+Each wrong choice follows from a misconception and comes with a reply. The trap is the most tempting
 one, and is always offered.
 """
 
@@ -70,14 +69,13 @@ class Timeline(NamedTuple):
     other_keys: tuple[int, ...] = ()
 
 
-def draw(random: Random, *, is_legacy: bool = False) -> Variant:
+def draw(random: Random) -> Variant:
     """Return a variant."""
-    timeline = _generate_timeline(random, is_legacy=is_legacy)
-    if not is_legacy:
-        # Five more leases, some without keys, make the number of new revisions vary.
-        leases_with_keys = random.sample(range(5), random.randint(1, 4))
-        keys = tuple(random.randint(1, 3) if lease in leases_with_keys else 0 for lease in range(5))
-        timeline = timeline._replace(other_keys=keys)
+    timeline = _generate_timeline(random)
+    # Five more leases, some without keys, make the number of new revisions vary.
+    leases_with_keys = random.sample(range(5), random.randint(1, 4))
+    keys = tuple(random.randint(1, 3) if lease in leases_with_keys else 0 for lease in range(5))
+    timeline = timeline._replace(other_keys=keys)
     expired_s, revision = _simulate_leases(timeline)
     questions = (
         _ask_expiry(random, timeline.isolated, expired_s[1]),
@@ -94,13 +92,13 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     )
 
 
-def _generate_timeline(random: Random, *, is_legacy: bool) -> Timeline:
+def _generate_timeline(random: Random) -> Timeline:
     keys = random.choice((2, 3))
     ttl_s = random.randint(7, 10)
     isolated = _generate_holder(random, ttl_s, keys, [random.randint(2, 4) for _ in range(2)])
     ttl_s = random.randint(11, 16)
     crashed = _generate_holder(random, ttl_s, 5 - keys, [random.randint(3, 6) for _ in range(3)])
-    crash_s = isolated.deadline_s + (random.randint(2, 4) if is_legacy else random.randint(1, 5))
+    crash_s = isolated.deadline_s + random.randint(1, 5)
     elected_s = crash_s + random.randint(2, 3)
     if not crashed.silent_s < crash_s < crashed.deadline_s - 1:
         raise UnsuitableError("the leader must crash while lease 2 runs out")
@@ -370,10 +368,10 @@ def _ask_final_revision(random: Random, timeline: Timeline, revision: int) -> Qu
     text = Words(
         f"What is the store's revision at {END_S} s?", f"第 {END_S} 秒时，存储的修订版本是多少？"
     )
+    total = f"{start} + {revision - start} = {revision}"
     rule = Words(
-        f"Both leases expire, and each expiry deletes all its keys in one revision: {start} + 2 ="
-        f" {revision}.",
-        f"两份租约都会到期，每次到期都在同一个修订版本里删除它的所有键：{start} + 2 = {revision}。",
+        f"All leases expire. Each one that has keys deletes them in one revision: {total}.",
+        f"所有租约都会到期，每份绑定了键的租约在同一个修订版本里删除它的所有键：{total}。",
     )
     no_change = Words(
         "An expiry changes the store, like any delete.", "到期和普通的删除一样会修改存储。"
@@ -393,15 +391,9 @@ def _ask_final_revision(random: Random, timeline: Timeline, revision: int) -> Qu
         by_key: counts_keys,
         revision + renewals: counts_renewals,
     }
-    if timeline.other_keys:
-        text = sentences(_describe_other_leases(timeline), text)
-        total = f"{start} + {revision - start} = {revision}"
-        rule = Words(
-            f"All leases expire. Each one that has keys deletes them in one revision: {total}.",
-            f"所有租约都会到期，每份绑定了键的租约在同一个修订版本里删除它的所有键：{total}。",
-        )
-        empty = Words("A lease without keys deletes nothing.", "没有键的租约不会删除任何内容。")
-        mistakes.setdefault(revision + timeline.other_keys.count(0), empty)
+    text = sentences(_describe_other_leases(timeline), text)
+    empty = Words("A lease without keys deletes nothing.", "没有键的租约不会删除任何内容。")
+    mistakes.setdefault(revision + timeline.other_keys.count(0), empty)
     right = Choice(str(revision), rule, revision)
     wrong = [Choice(str(number), sentences(why, rule), number) for number, why in mistakes.items()]
     return number_question(random, "final-revision", text, right=right, wrong=wrong, trap=by_key)

@@ -36,9 +36,9 @@ PRIORITY_OVER_COUNT = Words(
 )
 
 
-def draw(random: Random, *, is_legacy: bool = False) -> Variant:
+def draw(random: Random) -> Variant:
     """Return a variant."""
-    site = generate_placement_problem(random, is_legacy=is_legacy)
+    site = generate_placement_problem(random)
     cluster = cluster_of(site.hosts)
     decision = Framework(_build_profile(), cluster).schedule(
         builders.pod("web", cpu=str(site.web_cpu))

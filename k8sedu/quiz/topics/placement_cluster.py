@@ -8,7 +8,6 @@
 | large | has the most cores left | the other of these two |
 
 `web` fits without evictions, whereas `urgent` must preempt Pods of lower priority, its victims.
-`is_legacy` selects generator 1, which repeats the variants of release 0.4.0.
 
 Left out: memory, which would double the arithmetic and add no idea.
 """
@@ -27,22 +26,12 @@ from k8sedu.stage.scenes.shapes import Line, Shape
 
 TAINT = "gpu:NoSchedule"
 POD_NAMES = {"n1": "abcd", "n2": "efgh", "n3": "pqrs", "n4": "wxyz"}
-LEGACY_VICTIM_REQUESTS = (
-    (4, 2, 1),
-    (5, 1, 1),
-    (4, 1, 2),
-    (3, 3, 1),
-    (3, 3, 2),
-    (4, 3, 1),
-    (5, 2, 1),
-)
-"""Requests of the idle node's three lowest Pods, from the highest priority down. Two of them free
-the 6 cores that `urgent` lacks there, but the two lowest do not.
-"""
 PAIRS = ((4, 2, 1), (3, 3, 2), (3, 3, 1), (5, 2, 1), (4, 3, 2), (5, 1, 1))
-"""The same requests in generator 2, if the first Pod is evicted with the second or the third."""
+"""Requests of the idle node's three lowest Pods, from the highest priority down. The first frees
+the 6 cores that `urgent` lacks there together with another, but the two lowest do not.
+"""
 SINGLES = ((6, 1, 1), (6, 2, 1), (6, 1, 2))
-"""The same requests in generator 2, if evicting the first Pod is enough."""
+"""The same requests, if evicting the first Pod is enough."""
 LEFT = 186
 CARD = 101
 ROW = 62
@@ -89,20 +78,18 @@ class PlacementProblem(NamedTuple):
         return sorted((self.idle, self.tainted, self.busy, self.large))
 
 
-def generate_placement_problem(random: Random, *, is_legacy: bool = False) -> PlacementProblem:
+def generate_placement_problem(random: Random) -> PlacementProblem:
     """Return a cluster with random names, requests and priorities."""
     web_cpu = random.randint(1, 3)
     top_priority = random.randrange(200, 700, 100)
     # `urgent` and most filler Pods have the top priority, so it cannot evict these.
     # `_sample_victims` explains which Pod gets which index of `priorities`.
-    priorities, requests = _sample_victims(random, is_legacy=is_legacy)
+    priorities, requests = _sample_victims(random)
     # Two decoys: the Pod that stays beside a single victim, and the tainted node's victim. None,
     # one or both of their priorities are below all those on the node that wins.
     middle = priorities[2] - 5
     low_pairs = ((5, 0), (5, middle), (middle, middle))
-    spared_priority, tainted_priority = (
-        (top_priority + 100, 0) if is_legacy else random.choice(low_pairs)
-    )
+    spared_priority, tainted_priority = random.choice(low_pairs)
     idle_pods = list(zip(requests, (priorities[5], priorities[2], priorities[0]), strict=True))
     busy_cpu = random.choice((10, 12))
     large_cpu = random.choice((24, 32))
@@ -131,27 +118,21 @@ def generate_placement_problem(random: Random, *, is_legacy: bool = False) -> Pl
     busy_has_two = random.choice((True, False))
     busy_pods = make_victims(3, are_two=busy_has_two)
     large_pods = make_victims(2, are_two=not busy_has_two)
-    if is_legacy:
-        idle = make_host(16, random.randint(2, 5), web_cpu - 1, idle_pods, priorities[6])
-        tainted = make_host(16, random.randint(6, 9), web_cpu + 4, [(2, 0)], top_priority)
-        busy = make_host(busy_cpu, busy_cpu - web_cpu + 1, web_cpu + 2, busy_pods, top_priority)
-        large = make_host(large_cpu, random.randint(14, 18), web_cpu + 3, large_pods, top_priority)
-    else:
-        # The busy node gets `web`, so none, one or two of the other nodes are smaller.
-        smaller = random.sample(("idle", "tainted"), random.randint(0, 2))
-        cpu = 18 if "idle" in smaller else random.choice((32, 72, 96))
-        idle = make_host(cpu, random.randint(2, cpu // 3), web_cpu - 1, idle_pods, priorities[6])
-        cpu, free = (web_cpu + 6, web_cpu + 1) if "tainted" in smaller else (32, web_cpu + 4)
-        tainted = make_host(
-            cpu,
-            random.randint(cpu // 2, cpu - web_cpu),
-            free,
-            [(4, tainted_priority)],
-            top_priority,
-        )
-        busy = make_host(2 * busy_cpu, random.randint(11, 20), web_cpu + 2, busy_pods, top_priority)
-        used = 2 * large_cpu - random.randint(0, 16)
-        large = make_host(2 * large_cpu, used, web_cpu + 3, large_pods, top_priority)
+    # The busy node gets `web`, so none, one or two of the other nodes are smaller.
+    smaller = random.sample(("idle", "tainted"), random.randint(0, 2))
+    cpu = 18 if "idle" in smaller else random.choice((32, 72, 96))
+    idle = make_host(cpu, random.randint(2, cpu // 3), web_cpu - 1, idle_pods, priorities[6])
+    cpu, free = (web_cpu + 6, web_cpu + 1) if "tainted" in smaller else (32, web_cpu + 4)
+    tainted = make_host(
+        cpu,
+        random.randint(cpu // 2, cpu - web_cpu),
+        free,
+        [(4, tainted_priority)],
+        top_priority,
+    )
+    busy = make_host(2 * busy_cpu, random.randint(11, 20), web_cpu + 2, busy_pods, top_priority)
+    used = 2 * large_cpu - random.randint(0, 16)
+    large = make_host(2 * large_cpu, used, web_cpu + 3, large_pods, top_priority)
     return PlacementProblem(
         web_cpu=web_cpu,
         urgent_cpu=web_cpu + 5,
@@ -163,15 +144,15 @@ def generate_placement_problem(random: Random, *, is_legacy: bool = False) -> Pl
     )
 
 
-def _sample_victims(random: Random, *, is_legacy: bool) -> tuple[list[int], tuple[int, ...]]:
+def _sample_victims(random: Random) -> tuple[list[int], tuple[int, ...]]:
     """Return seven priorities, and the requests of the idle node's three lowest Pods.
 
     The idle node gets the priorities at indexes 0, 2, 5 and 6, the node with two victims those at
     1 and 3, and the node with a single victim the one at 4.
     """
     priorities = sorted(random.sample(range(10, 200, 10), 7))
-    requests = random.choice(LEGACY_VICTIM_REQUESTS if is_legacy else PAIRS + SINGLES)
-    if not is_legacy and requests in PAIRS and random.choice((True, False)):
+    requests = random.choice(PAIRS + SINGLES)
+    if requests in PAIRS and random.choice((True, False)):
         # The idle node trades priorities with the other node with two victims, and so wins.
         priorities = [priorities[rank] for rank in (1, 0, 2, 5, 4, 3, 6)]
     return priorities, requests

@@ -3,8 +3,7 @@
 Every variant has its own mix of requests, but the same traps: a read, a delete that
 finds nothing, a put of the same value, a key that is deleted and created again, and an election.
 
-`draw` draws a variant at random; with `is_legacy`, it repeats the variants of release 0.4.0. Wrong
-choices are misconceptions, each with a reply, or slips such as an off-by-one error.
+Wrong choices are misconceptions, each with a reply, or slips such as an off-by-one error.
 """
 
 from collections.abc import Iterator
@@ -83,17 +82,16 @@ class Run(NamedTuple):
         return record
 
 
-def draw(random: Random, *, is_legacy: bool = False) -> Variant:
+def draw(random: Random) -> Variant:
     """Return a variant."""
-    history = _generate_history(random, is_legacy=is_legacy)
+    history = _generate_history(random)
     run = _apply_requests(history)
-    ask_compaction = _ask_legacy_compaction if is_legacy else _ask_compaction
     # Compaction comes last, because it removes records that the other questions read.
     questions = (
         _ask_final_revision(random, history, run),
         _ask_past_read(random, history, run),
         _ask_recreated_key(history, run),
-        ask_compaction(random, history, run),
+        _ask_compaction(random, history, run),
     )
     return Variant(
         situation=_describe_situation(history),
@@ -104,25 +102,23 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     )
 
 
-def _generate_history(random: Random, *, is_legacy: bool) -> History:
+def _generate_history(random: Random) -> History:
     recreated, repeated, missing = random.sample(KEYS, 3)
     # Short histories are drawn more often, because fewer of them suit the other questions.
-    put_count = 5 if is_legacy else random.choices((4, 5, 6, 7), (7, 5, 4, 4))[0]
-    *values, same_value, last_value = random.sample(VALUES, put_count + 2)
+    put_count = random.choices((4, 5, 6, 7), (7, 5, 4, 4))[0]
+    # The last value is unused, but each seed's variants depend on drawing it.
+    *values, same_value, _ = random.sample(VALUES, put_count + 2)
     # `quiz.balance` varies the right choice's rank by value. If the values are written in
     # alphabetical order, that varies its position in time, too.
-    on_recreated = [
-        Request("put", recreated, value) for value in (values if is_legacy else sorted(values))
-    ]
-    delete_index = random.choice((2, 3) if is_legacy else range(1, put_count))
+    on_recreated = [Request("put", recreated, value) for value in sorted(values)]
+    delete_index = random.choice(range(1, put_count))
     on_recreated.insert(delete_index, Request("delete", recreated))
-    repeats = (same_value, same_value, last_value) if is_legacy else (same_value, same_value)
-    on_repeated = [Request("put", repeated, value) for value in repeats]
+    on_repeated = [Request("put", repeated, same_value)] * 2
     requests = _interleave_requests(random, on_recreated, on_repeated)
     # These two come early, so that they matter for the questions about the past, too.
     for no_op in (Request("get", requests[0].key), Request("delete", missing)):
         requests.insert(random.randint(1, 3), no_op)
-    while not is_legacy and len(requests) < REQUESTS:
+    while len(requests) < REQUESTS:
         no_op = Request("get", random.choice((recreated, repeated, missing)))
         requests.insert(random.randint(1, len(requests)), no_op)
     start = random.randint(20, 80)
@@ -350,49 +346,6 @@ def _ask_compaction(random: Random, history: History, run: Run) -> Question:
     right = Choice(str(len(readable)), rule, len(readable))
     wrong.append(Choice(str(len(readable) + 1), sentences(discarded, rule), len(readable) + 1))
     return count_question(random, "compaction", text, right, wrong)
-
-
-def _ask_legacy_compaction(random: Random, history: History, run: Run) -> Question:
-    key = history.repeated
-    _, written, rewritten = run.revisions(key)
-    if rewritten - written < 2:
-        raise UnsuitableError(f"no revision lies between the last two puts of {key}")
-    cutoff = random.randrange(written + 1, rewritten)
-    run.store.compact(cutoff)
-    oldest = run.store.compact_revision
-    value = run.record(key, oldest).value.decode()
-    newer = run.record(key).value.decode()
-    still_readable = Words(
-        f"Compaction keeps what a read at revision {cutoff} needs, including the put of `{value}` at"
-        f" revision {written}.",
-        f"压缩会保留读取修订版本 {cutoff} 所需的记录，包括修订版本 {written} 写入的 `{value}`。",
-    )
-    refused = Words(
-        f"etcd rejects every read before revision {cutoff}, even if the record still exists.",
-        f"即使记录还在，etcd 也会拒绝读取 {cutoff} 之前的任何修订版本。",
-    )
-    too_new = Words(
-        f"`{newer}` was not written until revision {rewritten}.",
-        f"`{newer}` 到修订版本 {rewritten} 才写入。",
-    )
-    text = Words(
-        f"After the last request, the client compacts the history at revision {cutoff}. What is now the"
-        f" oldest revision at which a read of `{key}` returns a value, and what is that value?",
-        f"最后一个请求完成后，客户端在修订版本 {cutoff} 处压缩历史。"
-        f"此后读取 `{key}` 时，能读到值的最早修订版本是多少？读到的值是什么？",
-    )
-    wrong = [
-        _read_result_choice(written, value, refused),
-        _read_result_choice(rewritten, newer, still_readable),
-        _read_result_choice(cutoff, newer, sentences(too_new, still_readable)),
-    ]
-    right = _read_result_choice(oldest, value, sentences(still_readable, refused))
-    return question("compaction", text, right=right, wrong=wrong)
-
-
-def _read_result_choice(revision: int, value: str, reason: Words) -> Choice:
-    text = Words(f"revision {revision}, `{value}`", f"修订版本 {revision}，`{value}`")
-    return Choice(text, reason, (revision, value))
 
 
 TOPIC = Topic("revisions", Words("Revisions and reads of the past", "修订版本与历史读取"), draw)

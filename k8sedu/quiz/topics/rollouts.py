@@ -75,9 +75,9 @@ class Rollout(NamedTuple):
         return first_wave(spec, Sizes(self.replicas, 0), ready=ready)
 
 
-def draw(random: Random, *, is_legacy: bool = False) -> Variant:
+def draw(random: Random) -> Variant:
     """Return a Deployment that is about to be updated, with four questions."""
-    facts = _generate_rollout(random, is_legacy=is_legacy)
+    facts = _generate_rollout(random)
     manifest = (
         f"replicas: {facts.replicas}\nstrategy:\n  rollingUpdate:"
         f" {{maxSurge: {facts.surge_percent}%, maxUnavailable: {facts.unavailable_percent}%}}"
@@ -112,7 +112,7 @@ def _describe_situation(facts: Rollout) -> Words:
     )
 
 
-def _generate_rollout(random: Random, *, is_legacy: bool) -> Rollout:
+def _generate_rollout(random: Random) -> Rollout:
     replicas = random.randint(9, 18)
     surge, unavailable = random.sample(PERCENTS, 2)
     # The fractional parts of both limits, in hundredths of a Pod.
@@ -120,7 +120,7 @@ def _generate_rollout(random: Random, *, is_legacy: bool) -> Rollout:
     unavailable_fraction = replicas * unavailable % 100
     if not (surge_fraction and unavailable_fraction):
         raise UnsuitableError("a limit needs no rounding")
-    if not is_legacy and not surge_fraction < 50 < unavailable_fraction:
+    if not surge_fraction < 50 < unavailable_fraction:
         raise UnsuitableError("rounding to the nearest number would work")
     # Earlier rollbacks leave gaps in a history, but never directly below the current revision.
     current = random.randint(3, 7)

@@ -5,8 +5,7 @@ kube-proxy writes for them, and from packets that are sent through these rules.
 A `Walk` is a packet's way through the rules, and `kernel` is the iptables of the client's node.
 
 The `plain` Pods match the selector exactly, `extra` has one more label, and `partial` lacks one.
-`draw` draws a variant at random; with `is_legacy`, it repeats the variants of release 0.4.0. Wrong
-choices are misconceptions, each with a reply, or slips such as an off-by-one error.
+Wrong choices are misconceptions, each with a reply, or slips such as an off-by-one error.
 """
 
 from fractions import Fraction
@@ -42,15 +41,14 @@ SITUATION = Words(
 )
 
 
-def draw(random: Random, *, is_legacy: bool = False) -> Variant:
+def draw(random: Random) -> Variant:
     """Return a variant."""
     network = random_network(random)
-    if not is_legacy:
-        # Neither the right address nor the right port may always be the larger or longer one.
-        ip = f"10.{random.choice((100, 250))}.0.{random.randint(2, 99)}"
-        port, target = random.sample((3000, 5000, 8000, 8080, 9090), 2)
-        service = network.service._replace(ip=ip, port=port, target_port=target)
-        network = network._replace(service=service)
+    # Neither the right address nor the right port may always be the larger or longer one.
+    ip = f"10.{random.choice((100, 250))}.0.{random.randint(2, 99)}"
+    port, target = random.sample((3000, 5000, 8000, 8080, 9090), 2)
+    service = network.service._replace(ip=ip, port=port, target_port=target)
+    network = network._replace(service=service)
     kernel = _build_iptables(cluster_of(network.service, network.pods), network.client.node)
     walk = kernel.route(_make_client_packet(network), rng=random)
     # Two questions name the chosen Pod. It must be one whose role no other question asks about.
@@ -60,7 +58,7 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
         raise UnsuitableError("the connection went to the Pod with the extra label")
     questions = (
         _ask_endpoints(network, _compute_shares(kernel, walk)),
-        _ask_addresses(random, network, backend, walk, is_legacy=is_legacy),
+        _ask_addresses(network, backend, walk),
         _ask_request_count(random, network, backend, kernel),
         _ask_probability(random, network),
     )
@@ -145,11 +143,8 @@ def _ask_endpoints(network: Network, shares: dict[str, Fraction]) -> Question:
     return add_distractors(question("endpoints", text, right=right, wrong=wrong), wrong, slips)
 
 
-def _ask_addresses(
-    random: Random, network: Network, backend: QuizPod, walk: Walk, *, is_legacy: bool
-) -> Question:
+def _ask_addresses(network: Network, backend: QuizPod, walk: Walk) -> Question:
     service = network.service
-    client = network.client
     arrived = walk.arrived
     assert arrived is not None
     target = f"{arrived.destination}:{arrived.destination_port}"
@@ -163,11 +158,8 @@ def _ask_addresses(
     )
     both_reasons = sentences(translated, source_kept)
     # The wrong choices have a wrong source, a wrong destination, or both.
-    wrong_source = (
-        random.sample([service.ip, node_ip(client.node)], 2)[0] if is_legacy else service.ip
-    )
-    address = random.choice((service.ip, backend.ip)) if is_legacy else backend.ip
-    wrong_destination = f"{address}:{service.port}"
+    wrong_source = service.ip
+    wrong_destination = f"{backend.ip}:{service.port}"
     wrong = [
         _packet_choice(wrong_source, target, source_kept),
         _packet_choice(arrived.source, wrong_destination, translated),

@@ -4,8 +4,7 @@ Every variant has two sellers who compare the current revision, three who compar
 lock on a key that does not exist, and an update with two conditions. At least one `else` branch
 writes, and at least one only reads. The store runs the very text that the student reads.
 
-`draw` draws a variant at random. With `is_legacy` (generator 1), it repeats the variants of release
-0.4.0, which have only four transactions. Each wrong choice comes with a reply to its misconception.
+Each wrong choice comes with a reply to its misconception.
 
 A released seed must keep its variant, so the order of the random draws must not change.
 """
@@ -49,7 +48,7 @@ class Sale(NamedTuple):
         states: what the `then` and the `else` branch of `update` write to `/status`.
         first: the seller who wins.
         second: the seller who compares the same revision as `first`, but comes too late.
-        outdated: the sellers who compare an older revision. Generator 1 has none.
+        outdated: the sellers who compare an older revision.
         outdated_sold: the number of tickets that each of those sellers tries to sell.
     """
 
@@ -62,18 +61,8 @@ class Sale(NamedTuple):
     second: Transaction
     lock: Transaction
     update: Transaction
-    outdated: tuple[Transaction, ...] = ()
-    outdated_sold: tuple[int, ...] = ()
-
-    @property
-    def is_legacy(self) -> bool:
-        """Whether generator 1 made this sale."""
-        return not self.outdated
-
-    @property
-    def total(self) -> Words:
-        """The number of transactions, as a word."""
-        return Words("four", "四") if self.is_legacy else Words("seven", "七")
+    outdated: tuple[Transaction, ...]
+    outdated_sold: tuple[int, ...]
 
     @property
     def transactions(self) -> list[Transaction]:
@@ -88,10 +77,10 @@ class _Seller(NamedTuple):
     sold: int
 
 
-def draw(random: Random, *, is_legacy: bool = False) -> Variant:
+def draw(random: Random) -> Variant:
     """Return a variant."""
     store = _generate_store(random)
-    sale = _generate_sale(random, store, is_legacy=is_legacy)
+    sale = _generate_sale(random, store)
     responses = {
         txn.name: store.txn(parse(f"txn if {txn.conditions} then {txn.then} else {txn.otherwise}"))
         for txn in sale.transactions
@@ -133,17 +122,17 @@ def _read_key(store: Store, key: str) -> KeyValue:
     return store.range(key).kvs[0]
 
 
-def _generate_sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
+def _generate_sale(random: Random, store: Store) -> Sale:
     tickets = _read_key(store, "/tickets")
     status = _read_key(store, "/status")
-    positions = range(1, 5 if is_legacy else 8)  # T1 has position 1
+    positions = range(1, 8)  # T1 has position 1
     # The first two draws are unused, but released seeds depend on them.
     _, _, lock_position, update_position = random.sample(positions, 4)
     seller_positions = sorted(set(positions) - {lock_position, update_position})
     first_sold, second_sold = random.sample(range(1, 10), 2)
     old_state = status.value.decode()
     then, otherwise = random.sample([state for state in STATES if state != old_state], 2)
-    else_writers = 0 if is_legacy else random.randint(0, 3)
+    else_writers = random.randint(0, 3)
     # `else_writers` sellers write in their `else` branch. If there are none, the update must fail,
     # so that its own `else` writes. It fails by expecting the older `create_revision`.
     expected_revision = (
@@ -159,10 +148,7 @@ def _generate_sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
     )
     take_lock = f"put /lock c{lock_position} and put /job c{lock_position}"
     sold = (first_sold, second_sold)
-    if is_legacy:
-        sellers = _make_legacy_sellers(seller_positions, tickets, sold)
-    else:
-        sellers = _generate_sellers(random, seller_positions, tickets, sold, else_writers)
+    sellers = _generate_sellers(random, seller_positions, tickets, sold, else_writers)
     first, second, *outdated = sellers
     return Sale(
         store.revision,
@@ -206,17 +192,6 @@ def _generate_sellers(
     return sellers
 
 
-def _make_legacy_sellers(
-    positions: list[int], tickets: KeyValue, sold: tuple[int, int]
-) -> list[_Seller]:
-    """Return the two sellers of generator 1, who both compare the current revision."""
-    condition = f"mod /tickets = {tickets.mod_revision}"
-    return [
-        _make_seller(position, tickets, count, condition, "get /tickets")
-        for position, count in zip(positions, sold, strict=True)
-    ]
-
-
 def _make_seller(
     position: int, tickets: KeyValue, sold: int, conditions: str, otherwise: str
 ) -> _Seller:
@@ -225,8 +200,6 @@ def _make_seller(
 
 
 def _describe_situation(sale: Sale) -> Words:
-    if sale.is_legacy:
-        return _describe_legacy_situation(sale)
     return Words(
         f"An etcd store is at revision {sale.start}. The figure shows two of its keys; the other keys"
         " below do not exist. etcd applies the transactions in the order T1 to T7, and gets no"
@@ -234,27 +207,6 @@ def _describe_situation(sale: Sale) -> Words:
         f"一个 etcd 存储当前的修订版本（revision）是 {sale.start}。图中是其中的两个键，下面出现的其他键都不存在。"
         "etcd 按 T1 到 T7 的顺序执行事务，此外没有任何请求。条件中的 `mod` 指键的 `mod_revision`。",
     )
-
-
-def _describe_legacy_situation(sale: Sale) -> Words:
-    first = sale.first.name
-    second = sale.second.name
-    early, late = sale.sold
-    english = (
-        f"An etcd store is at revision {sale.start}. The figure shows two of its keys; `/buyer`,"
-        " `/job` and `/lock` do not exist. Four clients each send one transaction, and etcd applies"
-        f" them in the order T1 to T4. {first} and {second} come from two sellers who both read"
-        f" the number of tickets left beforehand, and want to sell {early} and {late} of them,"
-        " respectively. No client sends anything else. In a condition, `mod` is the key's"
-        " `mod_revision`."
-    )
-    chinese = (
-        f"一个 etcd 存储当前的修订版本（revision）是 {sale.start}。图中是其中的两个键；"
-        "`/buyer`、`/job` 和 `/lock` 都不存在。四个客户端各发出一个事务，etcd 按 T1 到 T4 的顺序执行。"
-        f"{first} 和 {second} 来自两个售票员，他们事先都读取了余票数，分别要卖出 {early} 张和"
-        f" {late} 张票。此外没有任何请求。条件中的 `mod` 指键的 `mod_revision`。"
-    )
-    return Words(english, chinese)
 
 
 def _describe_record(record: KeyValue) -> Words:
@@ -289,8 +241,6 @@ def _explain_conflict(sale: Sale) -> Words:
         f"{first} 成功并修改了 `/tickets`，轮到 {second} 时它的 `mod_revision` 已不再是 {seen}，"
         f"所以 {second} 失败。",
     )
-    if sale.is_legacy:
-        return overtaken
     names = join_names(txn.name for txn in sale.outdated)
     older = say("{n} expect an older revision and fail.", "{n} 比较旧修订版本，都会失败。", n=names)
     return sentences(overtaken, older)
@@ -343,25 +293,14 @@ def _ask_final_values(random: Random, sale: Sale, store: Store) -> Question:
     tickets_before = int(sale.tickets.value)
     conflict = _explain_conflict(sale)
     branch_reason = _explain_update(sale, state)
-    if sale.is_legacy:
-        second = sale.second.name
-        _, second_sold = sale.sold
-        then_state, _ = sale.states
-        no_retry = Words(f"etcd does not retry {second}.", f"etcd 不会重试 {second}。")
-        wrong_counts = {
-            tickets_before - second_sold: conflict,
-            tickets_left - second_sold: sentences(conflict, no_retry),
-        }
-        wrong_states = [then_state, sale.status.value.decode()]
-    else:
-        # Both wrong values come from a branch that does not run, before or after the one that does.
-        wrong_counts = {tickets_before - sold: conflict for sold in sale.outdated_sold}
-        wrong_states = [candidate for candidate in sale.states if candidate != state]
+    # Both wrong values come from a branch that does not run, before or after the one that does.
+    wrong_counts = {tickets_before - sold: conflict for sold in sale.outdated_sold}
+    wrong_states = [candidate for candidate in sale.states if candidate != state]
     wrong_count = random.choice(list(wrong_counts))
     wrong_state = random.choice(wrong_states)
     text = Words(
-        f"What are the values of `/tickets` and `/status` after all {sale.total.en} transactions?",
-        f"{sale.total.zh}个事务都执行完后，`/tickets` 和 `/status` 的值分别是什么？",
+        "What are the values of `/tickets` and `/status` after all seven transactions?",
+        "七个事务都执行完后，`/tickets` 和 `/status` 的值分别是什么？",
     )
     wrong = [
         pair_choice(wrong_count, state, wrong_counts[wrong_count]),
@@ -406,8 +345,8 @@ def _ask_final_revision(
         per_operation: sentences(write_rule, read_rule),
     }
     text = Words(
-        f"What is the store's revision after all {sale.total.en} transactions?",
-        f"{sale.total.zh}个事务都执行完后，存储的修订版本是多少？",
+        "What is the store's revision after all seven transactions?",
+        "七个事务都执行完后，存储的修订版本是多少？",
     )
     right = Choice(str(last), sentences(write_rule, read_rule), last)
     wrong = [Choice(str(revision), why, revision) for revision, why in mistakes.items()]
@@ -430,9 +369,9 @@ def _ask_shared_revision(sale: Sale, store: Store, responses: dict[str, TxnRespo
     overwritten = responses[second].header.revision + 1
     conflict = sentences(_explain_conflict(sale), atomic)
     text = Words(
-        f"What are the `mod_revision` values of `/tickets` and `/buyer` after all"
-        f" {sale.total.en} transactions?",
-        f"{sale.total.zh}个事务都执行完后，`/tickets` 和 `/buyer` 的 `mod_revision` 分别是多少？",
+        "What are the `mod_revision` values of `/tickets` and `/buyer` after all"
+        " seven transactions?",
+        "七个事务都执行完后，`/tickets` 和 `/buyer` 的 `mod_revision` 分别是多少？",
     )
     wrong = [
         pair_choice(tickets_revision, tickets_revision + 1, atomic),
