@@ -19,9 +19,12 @@ such traces, use `k8sedu schedule`.
 import importlib
 import re
 import warnings
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
+
+import click
 
 from k8sedu.course import managers
 from k8sedu.errors import K8sEduError
@@ -135,7 +138,8 @@ def run_of(file: Path, *, manager: str = "") -> Trace:
         K8sEduError: the file is damaged or not valid; the message names the position.
     """
     try:
-        trace = _load_or_simulate(file, manager)
+        with _print_warnings():
+            trace = _load_or_simulate(file, manager)
     except LimitError as error:
         # An animation needs the frames, so no option turns them off.
         error.args = (str(error).replace(WITHOUT_FRAMES, ""),)
@@ -152,11 +156,9 @@ def cluster_run_of(file: Path, *more: Path, duration: str | None = None) -> Trac
         PlayError: the run is of another system.
     """
     if more or _is_manifest(file):
-        from k8sedu.cli.kube.inputs import print_warning
         from k8sedu.kube import simulate
 
-        with warnings.catch_warnings(action="always"):
-            warnings.showwarning = lambda message, *_: print_warning(message)
+        with _print_warnings():
             return simulate(
                 [file, *more],
                 frames=False,
@@ -173,6 +175,14 @@ def cluster_run_of(file: Path, *more: Path, duration: str | None = None) -> Trac
             f"{file.name} is a run of {trace.system}, expected a manifest or a cluster's run"
         )
     return trace
+
+
+@contextmanager
+def _print_warnings() -> Iterator[None]:
+    """Print warnings as plain sentences, because Python would name a line of k8sedu's code."""
+    with warnings.catch_warnings(action="always", category=UserWarning):
+        warnings.showwarning = lambda message, *_: click.echo(f"Warning: {message}", err=True)
+        yield
 
 
 def _is_manifest(file: Path) -> bool:

@@ -7,15 +7,6 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import (
-    CURRENT,
-    ORIGINAL,
-    get_defaults,
-    read_defaults,
-    read_stored_defaults,
-    rename_older_setting,
-    write_stored_defaults,
-)
 from k8sedu.etcd.faults import CLIENT, FAULTS, check_line
 from k8sedu.etcd.releases import Release
 from k8sedu.etcd.watch_options import WatchOptions
@@ -36,12 +27,12 @@ from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.releases import ETCD
 from k8sedu.sim.faults import Fault, FaultError, check_faults
 from k8sedu.sim.network import Network
+from k8sedu.sim.pins import drop_pins, unpin_scenario
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.settings import (
     Reader,
     SimulationError,
     instance,
-    read_version,
     switch,
     whole_number_rule,
 )
@@ -71,8 +62,7 @@ READER = Reader(
     **SHARED_RULES,
     **dict.fromkeys(("quota_bytes", "snapshot_count", "catch_up_entries"), whole_number_rule()),
     **dict.fromkeys(("order", "page_records"), whole_number_rule(3)),
-    **dict.fromkeys(("lease_checkpoints", "strict_reconfig_check", "legacy_requests"), switch),
-    defaults=read_version,
+    **dict.fromkeys(("lease_checkpoints", "strict_reconfig_check"), switch),
     min_ttl_s=whole_number_rule(1),
     release=instance(str),
 )
@@ -113,7 +103,7 @@ class Clients(NamedTuple):
             `WithRequireLeader`. By default they stay, and receive nothing while it is cut off.
         requests_progress: Whether each ping also asks for the progress of the watches, as
             `RequestProgress` does. By default, a watch resumes after its last event, and is
-            canceled if that revision has been compacted. Up to k8sedu 0.8.0, both were on.
+            canceled if that revision has been compacted.
 
     >>> Clients(writers=2, watchers=1).names
     {'c1': 'writer', 'c2': 'writer', 'c3': 'watcher'}
@@ -138,8 +128,8 @@ class Clients(NamedTuple):
     retries: bool = False
     operators: int = 0
     renews_forever: bool = False
-    requires_leader: bool | None = None
-    requests_progress: bool | None = None
+    requires_leader: bool = False
+    requests_progress: bool = False
 
     @property
     def names(self) -> dict[str, str]:
@@ -164,7 +154,7 @@ class Clients(NamedTuple):
         if self.keepers and self.ttl_s % 1:
             raise ClientsError(f"ttl_s is {self.ttl_s}, expected a whole number of seconds.")
         for name in WatchOptions._fields:
-            if getattr(self, name) not in (None, False, True):
+            if getattr(self, name) not in (False, True):
                 raise ClientsError(
                     f"{name} is {getattr(self, name)!r:.40}, expected True or False."
                 )
@@ -203,10 +193,6 @@ class Parameters(NamedTuple):
             leader continues the countdown (`--experimental-enable-lease-checkpoint`).
         quota_bytes: Size of the database that raises the alarm NOSPACE; 0 for no limit.
         strict_reconfig_check: Refuse membership changes that endanger the majority.
-        legacy_requests: Handle requests as k8sedu 0.6.0 did, not as etcd does. A fork sets this if
-            it cannot repeat the past of a stored run otherwise.
-        defaults: The version of k8sedu whose corrections the run has. In a scenario, it also
-            selects that version's `release` and `etcd_rules`.
     """
 
     size: int = 3
@@ -228,8 +214,6 @@ class Parameters(NamedTuple):
     lease_checkpoints: bool = False
     quota_bytes: int = 0
     strict_reconfig_check: bool = True
-    legacy_requests: bool = False
-    defaults: str = CURRENT.version
 
     @property
     def names(self) -> tuple[str, ...]:
@@ -283,14 +267,13 @@ class Parameters(NamedTuple):
 
     def frozen(self) -> Frozen:
         """Convert to plain values, for the trace."""
-        values = freeze_parameters(self, "etcd")
-        defaults = read_defaults(values.pop("defaults"))
-        return Frozen(values | write_stored_defaults(defaults))
+        return Frozen(freeze_parameters(self, "etcd"))
 
     @classmethod
     def thaw(cls, frozen: Mapping[str, Any]) -> Parameters:
         """Convert from the plain values of a trace, including one loaded from a file."""
-        values = rename_older_setting(frozen) | {"defaults": read_stored_defaults(frozen).version}
+        clients = {**frozen["clients"], **WatchOptions.of(frozen)._asdict()}
+        values = drop_pins(frozen).evolve(clients=clients)
         return thaw_parameters(cls, values, "etcd")
 
 
@@ -300,27 +283,12 @@ def read_scenario(scenario: Scenario) -> tuple[Parameters, int]:
     Raises:
         SimulationError: the scenario is for a different system, or has an unknown setting.
     """
-    settings = rename_older_setting(scenario.parameters)
-    implied = ORIGINAL if settings.get("legacy_requests") else get_defaults()
-    version = READER.read({"defaults": settings.get("defaults", implied.version)})["defaults"]
-    scenario = scenario._replace(parameters=Frozen(settings, defaults=version))
-    return read_settings(scenario, Parameters, "etcd", defaults=_build_usual_parameters(version))
+    return read_settings(unpin_scenario(scenario), Parameters, "etcd")
 
 
 def write_scenario(parameters: Parameters, *, seed: int, name: str = "scenario") -> Scenario:
     """Return the scenario that `read_scenario` converts to these parameters and this seed."""
-    usual = _build_usual_parameters(parameters.defaults)
-    # This setting selects the other defaults, so it is compared with what a reader would assume.
-    implied = CURRENT
-    usual = usual._replace(defaults=implied.version)
-    return write_settings(parameters, "etcd", seed=seed, name=name, defaults=usual)
-
-
-def _build_usual_parameters(version: str) -> Parameters:
-    """Return what a scenario need not state in a release of k8sedu."""
-    defaults = read_defaults(version)
-    config = ETCD_CONFIG._replace(etcd_rules=True)
-    return Parameters(config=config, release=defaults.etcd, defaults=defaults.version)
+    return write_settings(parameters, "etcd", seed=seed, name=name)
 
 
 @lru_cache(maxsize=4_096)

@@ -11,8 +11,6 @@ Left out: `WithProgressNotify`, which has the effect of a request for progress e
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import Defaults
-
 PING = "ping"
 """Checks that a connection is alive, as gRPC's keepalive does."""
 PROGRESS = "progress"
@@ -27,15 +25,15 @@ class WatchOptions(NamedTuple):
     requests_progress: bool
 
     @classmethod
-    def of(cls, clients: Mapping[str, Any], defaults: Defaults) -> WatchOptions:
-        """Return the options among the settings of clients.
+    def of(cls, parameters: Mapping[str, Any]) -> WatchOptions:
+        """Return the options among the parameters of a run.
 
-        >>> from k8sedu.defaults import CURRENT
-        >>> WatchOptions.of({"requires_leader": True}, CURRENT)
+        >>> WatchOptions.of({"clients": {"requires_leader": True, "requests_progress": False}})
         WatchOptions(requires_leader=True, requests_progress=False)
         """
-        choices = (clients.get(name) for name in cls._fields)
-        return cls(*(False if choice is None else bool(choice) for choice in choices))
+        # A saved run may lack them. Then they were on, unless it has the pin of k8sedu 0.9.0.
+        unrecorded = "defaults" not in parameters
+        return cls(*(bool(parameters["clients"].get(name, unrecorded)) for name in cls._fields))
 
 
 def is_stream_command(command: str) -> bool:

@@ -341,36 +341,38 @@ def check_steps(parameters: Any, limit: Limit, *, busy_clients: int | None = Non
 def freeze_parameters(parameters: Any, system: str) -> dict[str, Any]:
     """Convert parameters to plain values.
 
-    Settings that are newer than release 0.2.0 are left out if they have their default. So a run
-    without them has the same digest as in that release.
+    `OPTIONAL_SETTINGS` are left out if they have their default, so that a new setting does not
+    change the digest of a run that does not use it.
     """
     network = parameters.network
     links = tuple(
         (sender, receiver, delay_ms)
         for (sender, receiver), delay_ms in sorted(network.slow_links.items())
     )
-    values = _select_stored_settings(parameters, NEWER_SETTINGS.get(system, ()))
+    values = _select_stored_settings(parameters, OPTIONAL_SETTINGS.get(system, ()))
     values["faults"] = tuple(_format_fault(system, fault) for fault in parameters.faults)
     values["clients"] = Frozen(
-        _select_stored_settings(parameters.clients, NEWER_SETTINGS["clients"])
+        _select_stored_settings(parameters.clients, OPTIONAL_SETTINGS["clients"])
     )
     values["network"] = Frozen({name: getattr(network, name) for name in NETWORK}, slow_links=links)
-    values["config"] = Frozen(_select_stored_settings(parameters.config, NEWER_SETTINGS["config"]))
+    values["config"] = Frozen(
+        _select_stored_settings(parameters.config, OPTIONAL_SETTINGS["config"])
+    )
     values["rules"] = parameters.rules.off
     return values
 
 
-def _select_stored_settings(settings: Any, newer: Sequence[str]) -> dict[str, Any]:
-    """Return the settings to store in a trace: all but the `newer` ones that have their default."""
+def _select_stored_settings(settings: Any, optional: Sequence[str]) -> dict[str, Any]:
+    """Return the settings to store in a trace: all but the `optional` ones with their default."""
     defaults = type(settings)()._asdict()
     return {
         name: value
         for name, value in settings._asdict().items()
-        if name not in newer or value != defaults[name]
+        if name not in optional or value != defaults[name]
     }
 
 
-NEWER_SETTINGS = {
+OPTIONAL_SETTINGS = {
     "config": (
         "leader_stickiness",
         "pre_vote_despite_leader",
@@ -383,8 +385,6 @@ NEWER_SETTINGS = {
         "follower_reads",
         "operators",
         "renews_forever",
-        "requires_leader",
-        "requests_progress",
     ),
     "raft": ("situation",),
     "etcd": (
@@ -392,11 +392,10 @@ NEWER_SETTINGS = {
         "lease_checkpoints",
         "quota_bytes",
         "strict_reconfig_check",
-        "legacy_requests",
     ),
 }
-"""The settings that are newer than release 0.2.0, by group: servers, clients, and the systems that
-build on Raft.
+"""The settings that a run stores only if they are changed, by group: servers, clients, and the
+systems that build on Raft.
 """
 
 

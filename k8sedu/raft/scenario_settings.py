@@ -60,10 +60,8 @@ def settings(kind: type) -> tuple[str, ...]:
     )
 
 
-def read_settings[P](
-    scenario: Scenario, kind: type[P], system: str, *, defaults: P | None = None
-) -> tuple[P, int]:
-    """Return the parameters and the seed of a scenario; `defaults` replaces those of the class.
+def read_settings[P](scenario: Scenario, kind: type[P], system: str) -> tuple[P, int]:
+    """Return the parameters and the seed of a scenario.
 
     Raises:
         SimulationError: the scenario is for a different system, or has an unknown setting.
@@ -74,7 +72,7 @@ def read_settings[P](
             f" {system!r}."
         )
     values = dict(scenario.parameters)
-    defaults = defaults or kind()
+    defaults = kind()
     unknown = next((name for name in values if name not in settings(kind)), None)
     if unknown is not None:
         raise SimulationError(
@@ -143,13 +141,11 @@ def _as_tuple(value: Any) -> tuple[Any, ...]:
     return tuple(value) if isinstance(value, tuple | list) else (value,)
 
 
-def write_settings(
-    parameters: Any, system: str, *, seed: int, name: str = "scenario", defaults: Any = None
-) -> Scenario:
+def write_settings(parameters: Any, system: str, *, seed: int, name: str = "scenario") -> Scenario:
     """Return the scenario for these parameters and this seed; `read_settings` converts it back to
     the same values.
     """
-    defaults = defaults or type(parameters)()
+    defaults = type(parameters)()
     settings: dict[str, Any] = {
         "size": parameters.size,
         "seed": seed,

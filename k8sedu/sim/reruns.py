@@ -10,7 +10,7 @@ has to define its parameters and how to run them:
 
 A release that corrects a model simulates some runs differently than the release that saved them. So
 whatever continues a run compares the repeated steps with the stored ones, and refuses to continue
-if they differ, unless the model can still behave as it did then (`as_released`).
+if they differ.
 
 A run that such a fork returns carries checkpoints (`k8sedu.sim.checkpoints`), so its own forks
 simulate only from there. A plain run takes none and costs no more for it.
@@ -24,7 +24,6 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, SupportsIndex, cast
 
-from k8sedu.defaults import rename_older_setting
 from k8sedu.errors import warn_user
 from k8sedu.host.memory_guard import limit_run_memory
 from k8sedu.loading.suggestions import expected, suggests_keywords
@@ -103,8 +102,6 @@ class Reruns(NamedTuple):
     """How long a fork goes on after a line that prolongs it."""
     read_script: Callable[..., tuple[Fault, ...]] | None = None
     """`(script, parameters, *, seed, start_us) -> faults`, if `read_faults` is not enough."""
-    as_released: Callable[[Any], Any] | None = None
-    """Returns parameters with which a corrected model behaves as in earlier releases."""
 
     def fork_script(
         self,
@@ -206,7 +203,6 @@ class Reruns(NamedTuple):
                 run.
         """
         old = self.parameters_of(trace)
-        changes = rename_older_setting(changes)
         unknown = next((name for name in changes if name not in old._fields), None)
         if unknown is not None:
             advice = expected(unknown, old._fields, also=["seed"])
@@ -272,11 +268,6 @@ class Reruns(NamedTuple):
             with limit_run_memory():
                 return self._resume_run(trace, parameters, future_us, resumption)
         repeated, changed = self._repeat_and_compare(trace, parameters, future_us)
-        if changed is not None and self.as_released is not None:
-            released = self.as_released(parameters)
-            repeated, still_changed = self._repeat_and_compare(trace, released, future_us)
-            if still_changed is None:
-                return repeated
         if changed is not None:
             raise DifferentPastError(
                 f"This run cannot be continued: {_describe_difference(changed)}; fork it before"
@@ -373,9 +364,13 @@ def _first_difference(trace: Trace, repeated: Trace, future_us: int) -> Step | N
     return None
 
 
+def describe_step(step: Step) -> str:
+    """Return the number, the kind and the time of a step, for an error."""
+    return f"step {step.index} ({step.kind} at {step.time_ms:g} ms)"
+
+
 def _describe_difference(changed: Step) -> str:
     return (
-        f"this release of k8sedu simulates step {changed.index}"
-        f" ({changed.kind} at {changed.time_ms:g} ms)"
-        " differently than the release that saved the run"
+        f"this release of k8sedu simulates {describe_step(changed)} differently than the release"
+        " that saved the run"
     )

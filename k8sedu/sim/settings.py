@@ -16,7 +16,6 @@ from functools import cache, wraps
 from inspect import signature
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import DefaultsError, read_defaults
 from k8sedu.errors import K8sEduError, warn_user
 from k8sedu.host.memory_guard import limit_run_memory
 from k8sedu.language import join_with_and
@@ -184,20 +183,6 @@ def switch(name: str, value: Any) -> bool:
     return bool(plain)
 
 
-def read_version(name: str, value: Any) -> str:
-    """The rule for the setting `defaults`.
-
-    >>> read_version("defaults", "0.8")
-    '0.8.0'
-    """
-    try:
-        return read_defaults(to_plain(value)).version
-    except DefaultsError:
-        raise SimulationError(
-            f'{name} is {short(value)}, expected a version of k8sedu such as "0.8.0".'
-        ) from None
-
-
 def choice(names: Collection[Any]) -> Rule:
     """Return the rule for one of these values."""
 
@@ -238,7 +223,7 @@ def group_of(rule: Rule) -> Rule:
 
 
 def read_seed(name: str, value: Any) -> Any:
-    """The rule for a seed. Programs of earlier releases also use texts, floats and None."""
+    """The rule for a seed, which may also be a text, a float, a tuple or None."""
     plain = _restore_integer(value, to_plain(value))
     check_numbers(**{name: plain})
     is_valid = isinstance(plain, int | float | str | tuple | None)

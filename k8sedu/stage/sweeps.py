@@ -8,7 +8,6 @@ from typing import Any, NamedTuple
 import numpy as np
 import pandas as pd
 
-from k8sedu.defaults import get_defaults, set_defaults
 from k8sedu.host.batches import Grid, SweepError, call_all
 from k8sedu.host.user_functions import name_function
 from k8sedu.limits import TRIALS, WORKERS
@@ -68,7 +67,7 @@ def sweep(
     if workers is not None:
         workers = whole_number_rule(1, WORKERS.most)("workers", workers)
     axes = {name: _list_values(name, values) for name, values in settings.items()}
-    grid = Grid(partial(_run_trial, function, get_defaults().version), axes)
+    grid = Grid(partial(_run_trial, function), axes)
     TRIALS.check("the number of combinations", grid.size)
     return _build_table(grid, call_all(grid, executor=executor, workers=workers, progress=progress))
 
@@ -94,11 +93,8 @@ def _list_values(name: str, values: Any) -> Sequence[Any]:
     return values if isinstance(values, range) else items
 
 
-def _run_trial(function: Callable[..., Any], defaults: str, /, **settings: Any) -> Rows:
+def _run_trial(function: Callable[..., Any], /, **settings: Any) -> Rows:
     """Call the user's function, and return its result as rows."""
-    # A worker may make several calls at once, so no call may restore its earlier defaults.
-    if get_defaults().version != defaults:
-        set_defaults(defaults)
     result = function(**settings)
     if isinstance(result, pd.Series | pd.DataFrame) and _may_have_row_numbers(result):
         result = result.rename_axis("index") if _is_tally(result) else result.reset_index(drop=True)

@@ -22,7 +22,6 @@ Left out: the installation of packages, names and health checks.
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from operator import attrgetter
@@ -46,7 +45,6 @@ from k8sedu.borg.sim.settings import (
     read_sorted_faults,
     rebuild_settings,
 )
-from k8sedu.defaults import NEWEST_FIRST, get_defaults, use_defaults
 from k8sedu.loading.settings_classes import documents_settings
 from k8sedu.sim.faults import Fault, OneOrMoreFaults
 from k8sedu.sim.rehearsal import Processes
@@ -177,18 +175,12 @@ def simulate(  # noqa: D417 (the decorator adds the others)
     checked_settings = Settings(duration_ms=duration_ms, faults=plan, **settings).checked(cell)
     rehearsal = rehearse_processes(processes, cell, checked_settings, seed=seed, frames=frames)
     plan = read_sorted_faults(rehearsal.faults)
-    rerun = partial(simulate_as, defaults=get_defaults().version, workload=cell, **settings)
+    rerun = partial(simulate, workload=cell, **settings)
     call = Call(rerun, plan, duration_ms * 1_000, read_script)
     run = drive(cell, checked_settings._replace(faults=plan), seed=seed, frames=frames)
     for own_scorer in checked_settings.list_own_scorers():
         own_scorer.warn_if_unsteady()
     return rehearsal.mark(call.attach_to(run))
-
-
-def simulate_as(*, defaults: str | None = None, **arguments: Any) -> Trace:
-    """Simulate with the defaults of a version of k8sedu, so that a fork keeps those of its run."""
-    with use_defaults(defaults or get_defaults().version):
-        return simulate(**arguments)
 
 
 def _add_owners(extras: Mapping[str, Any], owners: Mapping[str, str]) -> dict[str, Any]:
@@ -204,19 +196,17 @@ def run_call(
     call: Call, *, seed: int, frames: bool = True, fork: Fork | None = None, **_: Any
 ) -> Trace:
     """Simulate a call whose arguments `simulate` has already read."""
-    workload, settings, version = read_call(call)
-    with use_defaults(version):
-        return call.attach_to(drive(workload, settings, seed=seed, frames=frames, fork=fork))
+    workload, settings = read_call(call)
+    return call.attach_to(drive(workload, settings, seed=seed, frames=frames, fork=fork))
 
 
-def read_call(call: Call) -> tuple[Workload, Settings, str]:
-    """Return the workload of a call, its settings, and the version whose defaults it has."""
+def read_call(call: Call) -> tuple[Workload, Settings]:
+    """Return the workload and the settings of a call."""
     keywords = dict(call.keywords)
     workload = keywords.pop("workload")
-    version = keywords.pop("defaults")
     duration_ms = -(-call.duration_us // 1_000)  # rounded up
     settings = Settings(duration_ms, read_sorted_faults(call.faults), **keywords).checked(workload)
-    return workload, settings, version
+    return workload, settings
 
 
 def fork(run: Trace, script: OneOrMoreFaults, **times: float | None) -> Trace:
@@ -251,12 +241,7 @@ def call_of(run: Trace) -> Call:
         return _add_script(cast("partial[Trace]", run.resumption.setup), run.parameters)
     if run.resumption is None:
         _refuse_own_scorer(run.parameters)
-    # A run does not store its defaults, so that it keeps its digest if no correction affects it.
-    *candidates, last = dict.fromkeys((get_defaults(), *NEWEST_FIRST))
-    for defaults in candidates:
-        with suppress(DifferentPastError):
-            return find_call(run, partial(_rebuild_call, defaults.version))
-    return find_call(run, partial(_rebuild_call, last.version))
+    return find_call(run, _rebuild_call)
 
 
 def _refuse_own_scorer(parameters: Frozen) -> None:
@@ -268,14 +253,14 @@ def _refuse_own_scorer(parameters: Frozen) -> None:
         )
 
 
-def _rebuild_call(version: str, run: Trace) -> Call:
+def _rebuild_call(run: Trace) -> Call:
     # A run without `protect_prod` does not store that setting.
     parameters = Frozen(protect_prod=False).evolve(**run.parameters)
     settings = {name: parameters[name] for name in SETTINGS} | rebuild_settings(parameters)
     submitted_jobs = list_submitted_jobs(read_script(parameters.faults))
     own_jobs = parameters.jobs.without(*(job.name for job in submitted_jobs))
     workload = rebuild_workload(parameters.evolve(jobs=own_jobs))
-    rerun = partial(simulate_as, defaults=version, workload=workload, **settings)
+    rerun = partial(simulate, workload=workload, **settings)
     return _add_script(rerun, parameters)
 
 

@@ -19,7 +19,6 @@ from k8sedu.borg.sim.observer import Observer
 from k8sedu.borg.sim.settings import Settings
 from k8sedu.borg.sim.users import RETRY_US
 from k8sedu.borg.sim.world import World
-from k8sedu.defaults import use_defaults
 from k8sedu.sim.reruns import DifferentPastError
 from k8sedu.trace import Step, Trace
 from k8sedu.workload.jobs import Workload
@@ -37,14 +36,13 @@ def list_messages(run: Trace) -> list[Message]:
         DifferentPastError: the run cannot be repeated.
     """
     try:
-        workload, settings, version = read_call(call_of(run))
+        workload, settings = read_call(call_of(run))
     except DifferentPastError as error:
         raise DifferentPastError(
             f"k8sedu repeats a run to find its messages, but {error}"
         ) from None
-    with use_defaults(version):
-        log = _MessageLog(workload, settings, seed=run.seed)
-        log.run()
+    log = _MessageLog(workload, settings, seed=run.seed)
+    log.run()
     return log.messages
 
 

@@ -10,7 +10,7 @@ from k8sedu.borg.cluster_state.bands import is_prod
 from k8sedu.borg.faults import FAULTS
 from k8sedu.borg.job_lines import USER
 from k8sedu.borg.master.borgmaster import MASTER, SCHEDULER
-from k8sedu.borg.sim import BorgRunError, call_of, simulate_as
+from k8sedu.borg.sim import BorgRunError, call_of, simulate
 from k8sedu.borg.sim.own_scorer import ScorerSetting
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.seeds import stream
@@ -77,7 +77,7 @@ class Plan(NamedTuple):
     template: Job | None = None
     """If given, submitted jobs are like this one, apart from what a `Draft` says."""
     settings: Frozen = Frozen(think_ms=5)
-    """Further arguments of `simulate_as`."""
+    """Further arguments of `simulate`."""
 
     @classmethod
     def of_run(cls, run: Trace) -> Plan:
@@ -104,7 +104,7 @@ class Plan(NamedTuple):
     def run(self) -> Trace:
         """Run this plan."""
         workload = Workload.of(self.workload.machines, (*self.workload.jobs, *self.jobs))
-        return simulate_as(
+        return simulate(
             workload=workload,
             seed=self.seed,
             duration_ms=self.duration_ms,

@@ -17,7 +17,6 @@ from k8sedu.borg.master.link_shards import Difference, LinkShard, divide_among_s
 from k8sedu.borg.master.reachability import Reachability
 from k8sedu.borg.sim.machines import Machines
 from k8sedu.borg.sim.masters import Masters
-from k8sedu.defaults import get_defaults
 from k8sedu.trace import Frozen, freeze
 
 EventCallback = Callable[[str, str, Mapping[str, Any]], None]
@@ -40,7 +39,6 @@ class Polls:
         self.machines = machines
         self.watch = watch
         self.told = on_event
-        self._defaults = get_defaults()
         self.shards = {name: LinkShard(name) for name in masters.names}
         self.elections = self.rounds = 0
         self.counts: dict[str, Frozen] = {}

@@ -8,7 +8,6 @@ from typing import Any
 from k8sedu.borg.job_lines import format_amounts
 from k8sedu.borg.sim import Settings, call_of
 from k8sedu.borg.sim.own_scorer import OwnScorer
-from k8sedu.defaults import CURRENT
 from k8sedu.sim.grammar import format_time, split_time, write_line
 from k8sedu.trace import Trace
 from k8sedu.workload.resources import Resources
@@ -20,7 +19,6 @@ def write_program(run: Trace) -> str:
     """Return code that simulates a run again, and shows it."""
     settings = dict(call_of(run).keywords)
     workload = settings.pop("workload")
-    version = settings.pop("defaults")
     script = [write_line(*split_time(line)) for line in run.parameters.faults]
     imports = {"from k8sedu import borg", WORKLOAD_IMPORT}
     lines = []
@@ -33,9 +31,6 @@ def write_program(run: Trace) -> str:
     call = ["run = borg.simulate(", *(f"    {argument}," for argument in arguments), ")"]
     if Settings(**settings).list_own_scorers():
         call.insert(0, "# Define your scorer first.")
-    if version != CURRENT.version:
-        imports.add("from k8sedu import use_defaults")
-        call = [f'with use_defaults("{version}"):', *(f"    {line}" for line in call)]
     return "\n".join([*sorted(imports), "", *lines, *call, 'run.play("scheduling")', ""])
 
 

@@ -29,7 +29,6 @@ from k8sedu.borg.sim.polls import Polls
 from k8sedu.borg.sim.scheduling import SchedulerProcess
 from k8sedu.borg.sim.settings import Settings
 from k8sedu.borg.sim.users import RETRY_US, Users
-from k8sedu.defaults import get_defaults
 from k8sedu.host.memory_guard import check_memory
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.kinds import Kinds
@@ -66,7 +65,6 @@ class World:
         self.env = simpy.Environment(initial_time=0)
         self.workload = workload
         self.settings = settings
-        self.defaults = get_defaults()
         self.seed = seed
         self.has_frames = recorder.frames
         self.scribe = Scribe(

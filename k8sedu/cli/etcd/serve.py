@@ -8,9 +8,9 @@ from typing import Any
 
 import click
 
+from k8sedu import releases
 from k8sedu.cli.options import data_option, listen_option
 from k8sedu.cli.serving import LOOPBACK, run_typed_lines, stop_event
-from k8sedu.defaults import CURRENT
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.disk.snapshot import ETCD, SnapshotPolicy
 from k8sedu.etcd.serving.gateway import Gateway
@@ -37,7 +37,7 @@ STATES = {
 @data_option
 @click.option(
     "--release",
-    help=f"The etcd release to imitate. By default, that of the stored data, or {CURRENT.etcd}.",
+    help=f"The etcd release to imitate. By default, that of the stored data, or {releases.ETCD}.",
 )
 @click.option(
     "--snapshot-count",

@@ -8,11 +8,12 @@ import json
 from contextlib import suppress
 from pathlib import Path
 
-from k8sedu.defaults import ORIGINAL
 from k8sedu.etcd.releases import Release, ReleaseError
 from k8sedu.host.files import read_record, write_whole
 
 RELEASE_FILE = "release.json"
+UNRECORDED_RELEASE = "3.5.1"
+"""The release of data that names none, such as a folder of k8sedu 0.7.0."""
 
 
 def read_release(member_folder: Path) -> str:
@@ -23,8 +24,7 @@ def read_release(member_folder: Path) -> str:
     """
     path = member_folder / RELEASE_FILE
     if not path.exists():
-        # k8sedu wrote no such file before 0.8.0.
-        return ORIGINAL.etcd if any(member_folder.glob("wal/*.wal")) else ""
+        return UNRECORDED_RELEASE if any(member_folder.glob("wal/*.wal")) else ""
     try:
         return str(Release.parse(str(read_record(path).get("release"))))
     except ReleaseError:

@@ -23,7 +23,6 @@ from functools import partial
 from random import Random
 from typing import Any, Protocol
 
-from k8sedu.defaults import get_defaults, rename_older_setting
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.api import Header, LeaseKeepAliveRequest, LeaseTimeToLiveRequest
 from k8sedu.etcd.cluster_api import (
@@ -145,13 +144,7 @@ class Group:
         self.disks = dict(disks)
         self.config = config or Config.etcd()
         self.policy = policy
-        # A member that restarts later must get the same defaults as the others.
-        defaults = get_defaults()
-        self.options: dict[str, Any] = {
-            "release": defaults.etcd,
-            "defaults": defaults.version,
-            **rename_older_setting(options),
-        }
+        self.options = options
         self.seed = seed
         self.epoch_ms = epoch_ms
         self.told = told

@@ -146,7 +146,7 @@ class Replica:
         """Send the waiting requests if the leader is reachable; simultaneous reads share one
         message.
         """
-        is_dropping = drops_writes(self.node, self._etcd)
+        is_dropping = drops_writes(self.node)
         target = self.name if is_dropping else proposal_target(self.node)
         if not self.unsent or target is None or not can_reach(target):
             return ()
@@ -237,7 +237,7 @@ class Replica:
         """Process a message from another member."""
         if message.kind != "propose":
             return self.node.step(message)
-        if drops_writes(self.node, self._etcd):
+        if drops_writes(self.node):
             # The member that forwarded the write gets no error, so its request times out.
             return Ready()
         return self.node.propose(message.entries[0].data)
@@ -248,7 +248,7 @@ class Replica:
         """
         if message.kind != "propose":
             return True
-        return proposal_target(self.node) == self.name or drops_writes(self.node, self._etcd)
+        return proposal_target(self.node) == self.name or drops_writes(self.node)
 
     def absorb(self, ready: Ready, *, now_ms: int) -> None:
         """Take the committed entries from an output that the driver has written to disk, and answer
@@ -344,7 +344,7 @@ def proposal_target(node: Node) -> str | None:
     return node.leader
 
 
-def drops_writes(node: Node, etcd: Server) -> bool:
+def drops_writes(node: Node) -> bool:
     """Return whether a member refuses writes, because it is transferring leadership."""
     return node.role == "leader" and node.transferee is not None
 

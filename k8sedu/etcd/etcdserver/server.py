@@ -14,7 +14,6 @@ Left out: users and their permissions.
 from collections.abc import Callable
 from typing import Any
 
-from k8sedu.defaults import read_defaults
 from k8sedu.etcd.api import (
     AlarmRequest,
     AlarmResponse,
@@ -88,17 +87,13 @@ class Server:
         lease_checkpoints: bool = False,
         quota_bytes: int = 0,
         timeout_ms: int = TIMEOUT_MS,
-        defaults: str | None = None,
     ) -> None:
-        self.defaults = read_defaults(defaults)
-        """The release of k8sedu whose answers requests get."""
         self.lessor = Lessor(
             min_ttl_s=min_ttl_s,
             is_primary=is_primary,
             checkpoints=lease_checkpoints,
             # A revocation is proposed again only when the first attempt must have timed out.
             retry_ms=timeout_ms,
-            defaults=self.defaults.version,
         )
         self.store = Store(
             order=order,

@@ -19,10 +19,10 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import ORIGINAL
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.disk.bolt import Bolt, BoltError, Element, NoDatabase
+from k8sedu.etcd.disk.release_file import UNRECORDED_RELEASE
 from k8sedu.etcd.disk.schema import (
     KEY_VALUE,
     LEASE,
@@ -268,7 +268,7 @@ def read_state(
     Raises:
         MemberError: the snapshot does not contain the state of a model's member.
     """
-    server = Server(release=release or ORIGINAL.etcd)
+    server = Server(release=release or UNRECORDED_RELEASE)
     confirmed_indexes = {
         marker.index for marker in log.snapshots if marker.index <= log.hard_state.commit
     }
@@ -314,7 +314,7 @@ def _read_cluster_version(bolt: Bolt) -> str:
     for element in bolt.items("cluster"):
         if element.key == b"clusterVersion":
             return element.value.decode("ascii", "replace")
-    return ORIGINAL.etcd
+    return UNRECORDED_RELEASE
 
 
 def _load_leases_and_records(server: Server, bolt: Bolt) -> None:

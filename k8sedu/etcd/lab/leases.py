@@ -12,8 +12,6 @@ from dataclasses import replace
 from operator import attrgetter
 from typing import Any, NamedTuple, cast
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import read_stored_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import words_of
 from k8sedu.etcd.lab.cluster import SETTLE_US, ClusterLab
@@ -53,8 +51,8 @@ from k8sedu.stage.widgets.history import History, describe_replaced_actions
 from k8sedu.stage.widgets.lab_runs import key_of
 from k8sedu.stage.widgets.later_parts import hides_at_first
 from k8sedu.stage.widgets.running_lab import EXTEND
-from k8sedu.stage.widgets.script_lab import LONGER, PROMPT, ScriptLab
-from k8sedu.trace import Frozen, LineRecord, Trace
+from k8sedu.stage.widgets.script_lab import LONGER, PROMPT
+from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.view_options import takes
 
 FUTURE_MS = 8_000
@@ -92,7 +90,6 @@ class LeaseLaboratory(ClusterLab):
     older_actions = KINDS_OF_ACTIONS
     client_parts = "clients keys keepalives"
     refusal = LaboratoryError
-    _awaits_expiry = True
 
     def __init__(self, trace: Trace, *, scene: str = "own", is_example: bool = False) -> None:
         """Open the laboratory on a run; `scene` is its predefined plan. An example is replaced by
@@ -227,8 +224,6 @@ class LeaseLaboratory(ClusterLab):
             self._position = self.step, event.time_us
             self._leave_example()
             event = event._replace(time_us=self.now_us)
-        # Stored sessions need their runs to end where release 0.7.0 ended them.
-        self._awaits_expiry = self._is_running_lab or action in ACTIONS
         film = super().handle_event(event)
         if action in ACTIONS or action == PROMPT:
             self._example_end_us = None
@@ -264,16 +259,8 @@ class LeaseLaboratory(ClusterLab):
         self._position = self.step, now_us
         return super().add_lines(faults, now_us)
 
-    def outlasts_action(self, line: LineRecord) -> bool:
-        """Up to release 0.7.0, an action in this view replaced the later requests, too."""
-        if self._is_running_lab:
-            return super().outlasts_action(line)
-        return ScriptLab.outlasts_action(self, line)
-
     def choose_end_us(self, faults: Sequence[Fault], now_us: int) -> int:
         """Return an end by which the leases have expired, if these lines make them."""
-        if not self._awaits_expiry:
-            return super().choose_end_us(faults, now_us)
         now = self._read_action(now_us).now
         ends_us = [self.history.done.end_us, now_us + self.future_us]
         for fault in faults:
@@ -287,10 +274,6 @@ class LeaseLaboratory(ClusterLab):
         return max(ends_us)
 
     # -- implementation ----------------------------------------------------------------------------
-
-    @property
-    def _is_running_lab(self) -> bool:
-        return read_stored_defaults(self.trace.parameters).has(Correction.RUNNING_LABS)
 
     def _read_action(self, time_us: int, name: str = "") -> LeaseAction:
         moments = cast("_FilmWithHandles", self._view_film).film.reading.moments

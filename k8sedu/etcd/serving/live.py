@@ -19,7 +19,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import get_defaults
+from k8sedu import releases
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.api import (
     StatusRequest,
@@ -368,8 +368,8 @@ class LiveGroup:
 def _find_release(folder: Path | None, names: tuple[str, ...]) -> str:
     """Return the release of the stored data, or the default if there is none."""
     folders = _locate_members(folder, names).values() if folder else ()
-    releases = (read_release(member_folder / "member") for member_folder in folders)
-    return next(filter(None, releases), get_defaults().etcd)
+    stored = (read_release(member_folder / "member") for member_folder in folders)
+    return next(filter(None, stored), releases.ETCD)
 
 
 def _locate_members(folder: Path, names: tuple[str, ...]) -> dict[str, Path]:

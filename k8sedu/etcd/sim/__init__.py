@@ -21,7 +21,6 @@ from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Any, cast
 
-from k8sedu.defaults import get_defaults, read_defaults
 from k8sedu.errors import warn_user
 from k8sedu.etcd.agreement import Agreement, Applied
 from k8sedu.etcd.api import KeyValue
@@ -46,6 +45,7 @@ from k8sedu.raft.safety.checker import Checker
 from k8sedu.raft.sim.driver import choose_invariants, drive
 from k8sedu.raft.sim.pacing import Pacing, warn_of_vacant_roles
 from k8sedu.raft.sim.processes import add_process_lines
+from k8sedu.releases import ETCD
 from k8sedu.sim.durations import read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults
 from k8sedu.sim.network import Network, Wire
@@ -233,8 +233,7 @@ def simulate(
         rules=rules,
         tick_us=tick_us,
         disk_ms=disk_ms,
-        release=get_defaults().etcd if release is None else release,
-        defaults=get_defaults().version,
+        release=ETCD if release is None else release,
         min_ttl_s=min_ttl_s,
         snapshot_count=snapshot_count,
         catch_up_entries=catch_up_entries,
@@ -307,8 +306,6 @@ def _build_cluster(
         agreement=Agreement() if checks else None,
         snapshot_count=parameters.snapshot_count,
         is_strict=parameters.strict_reconfig_check,
-        legacy_requests=False,
-        defaults=read_defaults(parameters.defaults),
         wire=Wire(parameters.network),
         seed=seed,
         recorder=recorder,
@@ -341,7 +338,6 @@ def _build_member(name: str, number: int, parameters: Parameters, seed: int) -> 
             "min_ttl_s",
             "lease_checkpoints",
             "quota_bytes",
-            "defaults",
         )
     }
     election_ms = parameters.config.election_ticks_min * parameters.tick_us // 1000
@@ -430,7 +426,6 @@ RERUNS = Reruns(
     Resumable(_run_cluster, ACCESSES, _describe_setup),
     margin_ms=MARGIN_MS,
     read_script=PACING.read_script,
-    as_released=lambda parameters: parameters._replace(legacy_requests=True),
 )
 fork = RERUNS.fork
 rerun = RERUNS.rerun

@@ -45,7 +45,7 @@ class Client:
         self.name = name
         self.world = world
         self.options = options
-        self.watch_options = WatchOptions.of(options._asdict(), world.defaults)
+        self.watch_options = WatchOptions(options.requires_leader, options.requests_progress)
         self.random = generator
         self.members = tuple(name for name in world.members if world.members[name].node.is_voter)
         self.target = self.random.choice(self.members)

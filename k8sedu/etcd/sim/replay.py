@@ -15,7 +15,6 @@ from collections.abc import Iterable
 from contextlib import suppress
 from typing import Any, cast
 
-from k8sedu.defaults import get_defaults
 from k8sedu.etcd import txn_trace
 from k8sedu.etcd.api import (
     CompactionRequest,
@@ -42,6 +41,7 @@ from k8sedu.etcd.sim.step_details import event_row
 from k8sedu.etcd.store.ranges import bounds
 from k8sedu.host.memory_guard import check_memory, limit_memory
 from k8sedu.loading.suggestions import suggests_keywords
+from k8sedu.releases import ETCD
 from k8sedu.sim.outcomes import no_effect, refuse, waiting
 from k8sedu.sim.scenario import SimulationError
 from k8sedu.sim.settings import Reader, whole_number_rule
@@ -135,7 +135,7 @@ class Replay:
         self, *, order: int = 4, page_records: int = 4, release: str | None = None
     ) -> None:
         """Begin with an empty store; the arguments are those of `run_commands`."""
-        release = get_defaults().etcd if release is None else release
+        release = ETCD if release is None else release
         self.settings = Frozen(order=order, page_records=page_records, release=release)
         self._runner = _CommandRunner(self._create_server(), [])
         self._commands: tuple[str, ...] = ()

@@ -43,7 +43,6 @@ class Environment(Protocol):
     now_us: int
     people: dict[str, Any]
     members: dict[str, Member]
-    legacy_requests: bool
 
     def after(self, delay_us: int, action: Callable[[Any], object]) -> None:
         """Call an action later."""
@@ -125,7 +124,7 @@ def take_forwarded_write(world: Environment, member: Member, message: Message, n
         world.send_write(member, request_id, request, cause=cause, detail=detail)
 
 
-def sort_inbox(world: Environment, member: Member, races: Random) -> None:
+def sort_inbox(member: Member, races: Random) -> None:
     """Order the messages that have waited for a member. Raft's come first, because the answers to
     clients depend on whether the member still leads.
     """

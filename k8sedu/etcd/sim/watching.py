@@ -13,7 +13,6 @@ import json
 from collections.abc import Sequence
 from typing import Any, Protocol
 
-from k8sedu.defaults import Defaults
 from k8sedu.etcd import commands
 from k8sedu.etcd.api import Header, WatchResponse
 from k8sedu.etcd.errors import NoLeaderError
@@ -30,8 +29,6 @@ NO_LEADER = NoLeaderError.message
 
 class Environment(Protocol):
     """The environment of a member: a network and a recorder."""
-
-    defaults: Defaults
 
     @property
     def now_us(self) -> int:
@@ -61,10 +58,10 @@ def take(
     is_open = session is not None and session.connection == connection
     if command == BYE:
         _close_connection(member, client)
-    elif _is_outside_cluster(world, member):
+    elif _is_outside_cluster(member):
         _refuse_connection(world, member, client, connection, "this member is not in the cluster")
     elif command not in (PING, PROGRESS):
-        if requires_leader and not is_open and _refuses_connections(world, member):
+        if requires_leader and not is_open and member.node.leader is None:
             _refuse_connection(world, member, client, connection, NO_LEADER)
         else:
             _create_watch(world, member, client, connection, command)
@@ -76,13 +73,9 @@ def take(
         _end_connection(world, member, client, connection, "this member knows no such connection")
 
 
-def _is_outside_cluster(world: Environment, member: Member) -> bool:
+def _is_outside_cluster(member: Member) -> bool:
     """A real member exits when it is removed, so no watch stays with it."""
     return member.name not in member.node.membership.members
-
-
-def _refuses_connections(world: Environment, member: Member) -> bool:
-    return member.node.leader is None
 
 
 def _has_lost_leader(world: Environment, member: Member, session: Stream | None) -> bool:

@@ -24,7 +24,6 @@ from collections import deque
 from collections.abc import Iterable, Sequence
 from typing import Any, NoReturn
 
-from k8sedu.defaults import CURRENT, Defaults
 from k8sedu.etcd import commands, txn_trace
 from k8sedu.etcd.agreement import Agreement, Applied
 from k8sedu.etcd.api import (
@@ -88,16 +87,11 @@ class Cluster(World):
         agreement: Agreement | None,
         snapshot_count: int,
         is_strict: bool,
-        legacy_requests: bool = False,
-        defaults: Defaults = CURRENT,
         **raft: Any,
     ) -> None:
         super().__init__({**members}, **raft)
         self.is_strict = is_strict
         """Whether membership changes that endanger the majority are refused."""
-        self.legacy_requests = False
-        """Whether requests are handled as in k8sedu 0.6.0, to repeat a stored run."""
-        self.defaults = defaults
         self.races = stream(self.seed, "races")
         """The random numbers that decide which waiting message a member handles first."""
         self._unapplied: dict[str, RequestSender] = {}
@@ -302,7 +296,7 @@ class Cluster(World):
         """
         request_id = member.next_request_id()
         detail = {**detail, "request": request_id}
-        if drops_writes(member.node, member.etcd):
+        if drops_writes(member.node):
             error = ProposalDroppedError()
             detail |= {"accepted": False, "why": str(error), "transferee": member.node.transferee}
             self.carry_out(member, Ready(), cause, detail)
@@ -392,7 +386,7 @@ class Cluster(World):
     def wake_up(self, server: Server) -> None:
         """Continue after a disk write or a pause, including the leases."""
         member = self.members[server.name]
-        waiting.sort_inbox(self, member, self.races)
+        waiting.sort_inbox(member, self.races)
         expired = lease_expiry.take_missed_expiries(self, member)
         super().wake_up(server)
         for request in expired:

@@ -19,7 +19,6 @@ from heapq import heappop, heappush
 from math import ceil, trunc
 from typing import NamedTuple, Protocol
 
-from k8sedu.defaults import read_defaults
 from k8sedu.etcd.errors import LeaseExistsError, LeaseNotFoundError, LeaseTTLTooLargeError
 
 TTL_S_MAX = 9_000_000_000
@@ -110,13 +109,11 @@ class Lessor:
         is_primary: bool = True,
         checkpoints: bool = False,
         retry_ms: int = RETRY_MS,
-        defaults: str | None = None,
     ) -> None:
         self.min_ttl_s = min_ttl_s
         self.is_primary = is_primary
         self.checkpoints = checkpoints
         self.retry_ms = retry_ms
-        self.defaults = read_defaults(defaults)
         self._countdowns: dict[int, _Countdown] = {}
         self._lease_of: dict[bytes, int] = {}
         self._expiry_timers: list[_Timer] = []
@@ -388,7 +385,6 @@ class Lessor:
             is_primary=self.is_primary,
             checkpoints=self.checkpoints,
             retry_ms=self.retry_ms,
-            defaults=self.defaults.version,
         )
         self._countdowns = {
             lease_id: _Countdown(max(ttl_s, self.min_ttl_s), remaining_s)

@@ -11,7 +11,6 @@ Left out: background compaction; here it is complete when the call returns.
 from collections.abc import Callable
 from typing import Any
 
-from k8sedu.defaults import get_defaults
 from k8sedu.etcd.api import (
     CompactionRequest,
     CompactionResponse,
@@ -37,6 +36,7 @@ from k8sedu.etcd.store.kvstore import LAST_SUB, KVStore
 from k8sedu.etcd.store.lease import LeaseKeeper
 from k8sedu.etcd.store.request_validation import check
 from k8sedu.etcd.store.txn import check_operations, choose, run
+from k8sedu.releases import ETCD
 
 
 class Store(KVStore):
@@ -66,7 +66,7 @@ class Store(KVStore):
         traced: bool = False,
     ) -> None:
         super().__init__(order=order, page_records=page_records, leases=leases, traced=traced)
-        self.release = Release.parse(get_defaults().etcd if release is None else release)
+        self.release = Release.parse(ETCD if release is None else release)
         self.max_txn_ops = max_txn_ops
         self.allocated_bytes = 0
         """The largest size that the file had before a compaction. It keeps this size until it is

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from typing import cast
 
-from k8sedu.defaults import read_stored_defaults
 from k8sedu.etcd.api import prefix_end
 from k8sedu.etcd.run_frames import ClusterFrame, WatchFrame, cluster_frame_of
 from k8sedu.etcd.store.ranges import bounds
@@ -82,7 +81,7 @@ def list_watch_facts(run: Trace, frame: ClusterFrame, client: str) -> Iterator[F
             key=_name_watched_keys(watch),
             member=watch["member"],
         )
-    options = WatchOptions.of(run.parameters["clients"], read_stored_defaults(run.parameters))
+    options = WatchOptions.of(run.parameters)
     # All watches of a client share one connection.
     yield from _list_stall_facts(frame, client, watches[0]["member"], options)
     if options.requires_leader:

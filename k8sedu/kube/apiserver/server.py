@@ -25,7 +25,6 @@ from collections.abc import Mapping
 from random import Random
 from typing import Any, Literal, cast, overload
 
-from k8sedu.defaults import ORIGINAL, get_defaults
 from k8sedu.etcd.store.mvcc import Store
 from k8sedu.kube.api.errors import (
     AlreadyExistsError,
@@ -111,7 +110,6 @@ class ApiServer:
         kinds: Kinds | None = None,
     ) -> None:
         self.rng = rng
-        self.defaults = get_defaults()
         self.kinds = kinds or Kinds()
         self.storage = store if isinstance(store, Storage) else Storage(store)
         self.addresses = addresses or ServiceAddresses()
@@ -317,7 +315,7 @@ class ApiServer:
         completed = prepare_for_create(with_defaults(new), rng=self.rng, now_ms=now_ms)
         completed = set_initial_status(admission.run_mutating_plugins(self.storage, completed))
         completed = self._run_mutating_webhooks("CREATE", completed, None)
-        raise_if_invalid(completed, problems_of(completed, defaults=self.defaults.version))
+        raise_if_invalid(completed, problems_of(completed))
         if self.policy is not None:
             self.policy(self, "CREATE", completed, None)
         quotas = admission.run_validating_plugins(self.storage, completed)
@@ -446,7 +444,7 @@ class ApiServer:
         else:
             new = self._run_mutating_webhooks("UPDATE", new, old, subresource)
             allowed = apply_allowed_changes(new, old, subresource)
-            raise_if_invalid(new, problems_of_update(new, allowed, defaults=self.defaults.version))
+            raise_if_invalid(new, problems_of_update(new, allowed))
         if self.policy is not None:
             target = "status" if status else subresource
             admission.adapt_to_subresources(self.policy)(self, "UPDATE", new, old, target)
@@ -592,6 +590,5 @@ class ApiServer:
                 stored = self.storage.decode(cls, kv)
                 expected_key = registry_key(cls, stored.namespace, stored.name).encode()
                 assert expected_key == kv.key, f"{kv.key!r} holds {stored.key}"
-                problems = problems_of(stored, defaults=ORIGINAL.version)  # it may be that old
-                assert problems == [], f"{stored.key} is stored and invalid"
+                assert problems_of(stored) == [], f"{stored.key} is stored and invalid"
                 assert not is_ready_for_removal(stored), f"{stored.key} should be gone"

@@ -10,7 +10,7 @@ Source: kubernetes 1.35, pkg/kubelet/server/stats; google/cadvisor, metrics/prom
 Left out: files, network, and the usage of the pause container.
 """
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from k8sedu.kube.api.objects.pod import Pod
@@ -25,17 +25,6 @@ from k8sedu.kube.kubelet.runtime import ContainerRuntime
 
 PAGE = 4096
 MILLI = NANO // 1000
-
-
-type ExtraUse = Callable[[str, ContainerRecord], int]
-"""Returns the CPU time in microseconds that outside requests have used in a container. The
-arguments are the UID of a Pod and the record of the container.
-"""
-
-
-def _no_extra_use(_uid: str, _record: ContainerRecord) -> int:
-    """Return 0, because there are no outside requests."""
-    return 0
 
 
 def usage(pod: Pod, runtime: ContainerRuntime, now_ms: int) -> PodUsage:
@@ -90,8 +79,6 @@ def summary(
     node: str,
     pods: Iterable[tuple[Pod, ContainerRuntime]],
     now_ms: int,
-    *,
-    extra_us: ExtraUse = _no_extra_use,
 ) -> dict[str, Any]:
     """Return the response of the summary API, `/stats/summary` on the kubelet's port 10250.
 
@@ -106,9 +93,7 @@ def summary(
     3000000000}
     """
     summaries = [
-        _summarize_pod(pod, runtime, now_ms, extra_us)
-        for pod, runtime in pods
-        if runtime.seen.running
+        _summarize_pod(pod, runtime, now_ms) for pod, runtime in pods if runtime.seen.running
     ]
     containers = [container for pod in summaries for container in pod["containers"]]
     return {
@@ -117,15 +102,13 @@ def summary(
     }
 
 
-def _summarize_pod(
-    pod: Pod, runtime: ContainerRuntime, now_ms: int, extra_us: ExtraUse
-) -> dict[str, Any]:
+def _summarize_pod(pod: Pod, runtime: ContainerRuntime, now_ms: int) -> dict[str, Any]:
     reference = {"name": pod.name, "namespace": pod.namespace or "default", "uid": pod.metadata.uid}
     containers = [
         {
             "name": container.name,
             "startTime": to_text(container.started_ms),
-            **_measure_container(runtime, container, now_ms, extra_us),
+            **_measure_container(runtime, container, now_ms),
         }
         for container in runtime.seen.running
     ]
@@ -133,12 +116,12 @@ def _summarize_pod(
 
 
 def _measure_container(
-    runtime: ContainerRuntime, record: ContainerRecord, now_ms: int, extra_us: ExtraUse
+    runtime: ContainerRuntime, record: ContainerRecord, now_ms: int
 ) -> dict[str, dict[str, Any]]:
     """Return the current usage of one container, and its total CPU time since the start."""
     milli = runtime.cpu_milli(record.name)
     running_ms = now_ms - record.started_ms
-    requests_us = runtime.queues.measure_cpu_us(record) + extra_us(runtime.uid, record)
+    requests_us = runtime.queues.measure_cpu_us(record)
     cpu = {
         "usageNanoCores": milli * MILLI,
         "usageCoreNanoSeconds": (milli * running_ms + requests_us) * 1_000,
@@ -173,9 +156,7 @@ COUNTERS = {
 }
 
 
-def metrics(
-    pods: Iterable[tuple[Pod, ContainerRuntime]], now_ms: int, *, extra_us: ExtraUse = _no_extra_use
-) -> str:
+def metrics(pods: Iterable[tuple[Pod, ContainerRuntime]], now_ms: int) -> str:
     r"""Return the metrics that cAdvisor exposes to Prometheus for the containers of a node
     (`/metrics/cadvisor` on the kubelet's port 10250).
 
@@ -202,7 +183,7 @@ def metrics(
         name: [f"# TYPE {name} {kind}"] for name, kind in COUNTERS.items()
     }
     for pod, runtime in pods:
-        for name, values in _read_counters(runtime, now_ms, extra_us).items():
+        for name, values in _read_counters(runtime, now_ms).items():
             labels = f'container="{name}",namespace="{pod.namespace or "default"}",pod="{pod.name}"'
             for counter, value in zip(COUNTERS, values, strict=True):
                 if value is not None:
@@ -210,9 +191,7 @@ def metrics(
     return "\n".join(line for samples in lines.values() for line in samples) + "\n"
 
 
-def _read_counters(
-    runtime: ContainerRuntime, now_ms: int, extra_us: ExtraUse
-) -> dict[str, tuple[float | None, ...]]:
+def _read_counters(runtime: ContainerRuntime, now_ms: int) -> dict[str, tuple[float | None, ...]]:
     """Return the values of `COUNTERS` for each container. The numbers of periods are None for a
     container without a CPU limit.
     """
@@ -225,7 +204,7 @@ def _read_counters(
         periods = running_ms * 1000 // PERIOD_US if runtime.has_quota(record.name) else None
         # A container that gets less than it needs is throttled in every period.
         throttled = 0 if periods and granted_milli >= demand_milli else periods
-        requests_us = runtime.queues.measure_cpu_us(record) + extra_us(runtime.uid, record)
+        requests_us = runtime.queues.measure_cpu_us(record)
         counters[record.name] = (
             (granted_milli * running_ms + requests_us) / 1e6,
             periods,

@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from typing import Any
 
-from k8sedu.defaults import rename_older_setting
 from k8sedu.host.progress import doing
 from k8sedu.kube.api.examples import WEB
 from k8sedu.kube.lab.laboratory import Laboratory
@@ -82,7 +81,6 @@ def lab(
     Raises:
         ClusterError: a setting is not valid.
     """
-    settings = rename_older_setting(settings)
     unknown = next((name for name in settings if name not in Settings._fields), None)
     if unknown is not None:
         hint = expected(unknown, Settings._fields, also=keywords(lab))

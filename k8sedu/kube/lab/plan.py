@@ -118,7 +118,7 @@ class Runs:
         kinds of `observers` follow every run from the start; see `observe`.
         """
         self._cluster_options = start
-        self.settings = settings.fill_in_defaults()
+        self.settings = settings
         self.seed = seed
         self.capacity = Capacity(LAB_REPLICAS.most)
         self._running: Running | None = None

@@ -3,11 +3,10 @@
 from functools import lru_cache
 from typing import Any
 
-from k8sedu.defaults import CURRENT, read_defaults
 from k8sedu.kube.apiserver.capacity import RUNS_AT_MOST
 from k8sedu.kube.kubectl.preparation import NODES
 from k8sedu.kube.sim.lines import SYSTEM
-from k8sedu.kube.sim.release_settings import read_stored_releases
+from k8sedu.kube.sim.proxy_release import read_stored_settings
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.limits import LAB_REPLICAS
 from k8sedu.sim.faults import Fault
@@ -72,10 +71,8 @@ def _find_custom_settings(trace: Trace) -> dict[str, Any]:
     """Return the settings that differ from their defaults, and the quota with which a copy refuses
     the same lines as the laboratory.
     """
-    parameters = read_stored_releases(trace.parameters)
-    # A copy that names other defaults also gets their release.
-    release = read_defaults(parameters["defaults"]).kube_proxy
-    defaults = {**Settings(release=release, defaults=CURRENT.version)._asdict(), "without": ()}
+    parameters = read_stored_settings(trace.parameters)
+    defaults = {**Settings()._asdict(), "without": ()}
     stored = {name: parameters.get(name) for name in defaults if name not in BASIC_PARAMETERS}
     settings = {
         name: value for name, value in stored.items() if value not in (defaults[name], None)

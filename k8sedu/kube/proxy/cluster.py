@@ -19,7 +19,6 @@ from itertools import cycle
 from random import Random
 from typing import NamedTuple
 
-from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.objects.cluster import Node, NodeStatus
@@ -53,6 +52,7 @@ from k8sedu.kube.proxy.backends import SERVICE_NAME
 from k8sedu.kube.proxy.node import ModeName, ProxyNode
 from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.kube.validation.defaults import with_defaults
+from k8sedu.releases import KUBERNETES
 
 WORKLOADS = (Deployment, ReplicaSet, ReplicationController, StatefulSet, DaemonSet)
 SERVICE_CIDR = "10.96.0.0/12"
@@ -109,8 +109,7 @@ class ProxyCluster:
     def __init__(
         self, objects: Iterable[ApiObject], *, seed: int = 0, release: str | None = None
     ) -> None:
-        self.defaults = get_defaults()
-        self.release = self.defaults.kube_proxy if release is None else release
+        self.release = KUBERNETES if release is None else release
         items = [_fill_in_namespace(item) for item in objects]
         manifest_pods = [item for item in items if isinstance(item, Pod)]
         nodes = [item for item in items if isinstance(item, Node)]

@@ -5,7 +5,7 @@ of this cluster. All other packets to a cluster IP are masqueraded, because thei
 otherwise take a different path. `nodeport_addresses` selects the node's addresses on which node
 ports are open.
 
-`k8sedu.defaults` has the default release. Where releases differ, the code checks
+`k8sedu.releases` has the default release. Where releases differ, the code checks
 `settings.is_at_least(…)`.
 
 Source: kubernetes 1.30, cmd/kube-proxy/app/server_linux.go; pkg/proxy/util/iptables/traffic.go,
@@ -29,7 +29,6 @@ from ipaddress import (
 )
 from typing import Any, Literal, Self
 
-from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.releases import KUBERNETES
@@ -110,7 +109,7 @@ class ProxySettings:
     service_cidrs: tuple[str, ...] = ()
     has_random_fully: bool = True
     conntrack_tcp_be_liberal: bool = False
-    release: str = field(default_factory=lambda: get_defaults().kube_proxy)
+    release: str = KUBERNETES
 
     def __post_init__(self) -> None:
         if not 0 <= self.masquerade_bit <= 31:
@@ -139,7 +138,7 @@ class ProxySettings:
             service_cidrs=tuple(config["serviceCIDRs"]),
             has_random_fully=config["randomFully"],
             conntrack_tcp_be_liberal=config["conntrackTCPBeLiberal"],
-            release=get_defaults().kube_proxy if release is None else release,
+            release=KUBERNETES if release is None else release,
         )
 
     def is_at_least(self, release: str) -> bool:

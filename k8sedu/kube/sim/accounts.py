@@ -5,7 +5,6 @@ their real cluster may have the account anyway. So a missing account is assumed 
 frames say so. Only an account that was deleted in this run is certainly missing.
 """
 
-from k8sedu.defaults import Defaults
 from k8sedu.kube.api.objects.cluster import ServiceAccount
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.apiserver.admission_plugins.pods import build_account_error, name_account
@@ -22,7 +21,7 @@ def identify_own_account(pod: Pod) -> str:
 class Accounts:
     """Remembers which accounts were deleted, and which ones are assumed."""
 
-    def __init__(self, defaults: Defaults) -> None:
+    def __init__(self) -> None:
         self.assumed: tuple[str, ...] = ()
         """The keys of the missing accounts with which Pods were admitted."""
         self._deleted: set[str] = set()

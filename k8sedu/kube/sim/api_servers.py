@@ -72,7 +72,6 @@ class ApiServers:
             addresses=self._addresses,
             kinds=self.cluster.catalog,
         )
-        server.defaults = self.cluster.defaults
         server.policy = self.cluster.policies
         if self.cluster.capacity is not None:
             server.capacity = CapacityCheck(self.cluster.capacity, server.storage)

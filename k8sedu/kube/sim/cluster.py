@@ -18,7 +18,6 @@ from typing import Any, ClassVar, cast
 import simpy
 from simpy.core import StopSimulation
 
-from k8sedu.defaults import read_defaults
 from k8sedu.etcd.disk.snapshot import SnapshotPolicy
 from k8sedu.etcd.store.mvcc import Store
 from k8sedu.host.gc_pauses import pause_gc
@@ -173,9 +172,8 @@ class Cluster:
         """
         self.catalog = Catalog(self.CUSTOM_CLASSES)
         """The kinds of objects in this cluster, including custom resources."""
-        self.settings = settings.fill_in_defaults()
-        self.defaults = read_defaults(self.settings.defaults)
-        self.accounts = Accounts(self.defaults)
+        self.settings = settings
+        self.accounts = Accounts()
         self.policies = Policies(
             self.catalog,
             is_served=clock_ms is not None,

@@ -12,7 +12,6 @@ from collections.abc import Callable, Collection, Iterable
 from random import Random
 from typing import Any, Protocol
 
-from k8sedu.defaults import Defaults
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.sim.connection import Connection, Journal
 from k8sedu.kube.sim.settings import Settings
@@ -65,7 +64,6 @@ class ComponentContext(Protocol):
     """The parts of the cluster that a component uses."""
 
     settings: Settings
-    defaults: Defaults
     seed: int
     clock_ms: int | None
     """How far the clock of external clients is ahead, or None if the cluster is not served."""

@@ -149,11 +149,9 @@ class Containers:
         now_ms = self.cluster.now_ms
         pods = kubelet.workers.eviction.runtimes
         if path == "stats/summary":
-            return json.dumps(
-                usage.summary(node, pods, now_ms, extra_us=self.cluster.traffic.used_us), indent=1
-            )
+            return json.dumps(usage.summary(node, pods, now_ms), indent=1)
         if path == "metrics/cadvisor":
-            return usage.metrics(pods, now_ms, extra_us=self.cluster.traffic.used_us)
+            return usage.metrics(pods, now_ms)
         raise NotFoundError("the server could not find the requested resource")
 
 

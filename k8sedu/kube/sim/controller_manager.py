@@ -12,7 +12,6 @@ from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Protocol, cast
 
-from k8sedu.defaults import use_defaults
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.server import ApiServer
@@ -91,9 +90,7 @@ class ControllerManager:
         listener = self._waiting.pop(name, None)
         self.cluster.forget([] if listener is None else [listener])
         server = cast(ApiServer, connection)
-        # A controller may start late in a run, or in a fork, when other defaults apply.
-        with use_defaults(self.cluster.defaults.version):
-            controller = make(server, EventRecorder(server, name))
+        controller = make(server, EventRecorder(server, name))
         control = getattr(controller, "control", None)
         if "expectations" in self.cluster.without and isinstance(control, PodControl):
             control.expectations.timeout_ms = -1  # every expectation has already expired

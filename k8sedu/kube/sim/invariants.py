@@ -18,7 +18,6 @@ from collections.abc import Callable, Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
-from k8sedu.defaults import CURRENT, Defaults, read_stored_defaults
 from k8sedu.kube.sim.invariant_scopes import SCOPES, find_scaled_deployment, sum_sets
 from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step, Trace
@@ -58,20 +57,6 @@ def _count_active_pods(frame: Frozen) -> Counter[str]:
     )
 
 
-def _count_deployment_pods(frame: Frozen, current: Frozen) -> dict[str, int]:
-    """Return the number of Pods for each Deployment, without those that a ReplicaSet still has to
-    delete. The Pods of a ReplicaSet count for the Deployment that owns it in the `current` frame,
-    because an adopted Pod is not a new one.
-    """
-    active_pods = _count_active_pods(frame)
-    sizes = dict.fromkeys(current.deployments, 0)
-    for key, replica_set in current.sets.items():
-        name = replica_set.owner.removeprefix("Deployment/")
-        if name in sizes and key in frame.sets:
-            sizes[name] += min(active_pods.get(f"ReplicaSet/{key}", 0), frame.sets[key].replicas)
-    return sizes
-
-
 def _check_surge(step: Step, before: Frozen, after: Frozen) -> str:
     """Check the sizes that the Deployment controller gives its ReplicaSets."""
     if name := find_scaled_deployment(step, before, after):
@@ -80,22 +65,6 @@ def _check_surge(step: Step, before: Frozen, after: Frozen) -> str:
         # Scaling down lowers the limit before the sizes, so only growth is a violation.
         if size > max(max_pods, sum_sets(before, name, "replicas")):
             return f"{name} asks for {size} Pods, expected at most {max_pods}"
-    return ""
-
-
-def _check_surge_of_pods(step: Step, before: Frozen, after: Frozen) -> str:
-    """Check the Pods themselves, as a run without `Correction.OWN_PROMISES` does."""
-    if step.kind not in {"create", "update"}:  # only these steps add Pods
-        return ""
-    if all(after[group] is before[group] for group in ("deployments", "sets", "pods")):
-        return ""
-    for name, size in _count_deployment_pods(after, after).items():
-        max_pods = after.deployments[name].most
-        if not after.deployments[name].observed:
-            continue  # it may have adopted ReplicaSets that it has not yet scaled
-        # Scaling down lowers the limit before Pods are deleted, so only growth is a violation.
-        if size > max_pods and size > _count_deployment_pods(before, after)[name]:
-            return f"{name} has {size} Pods, expected at most {max_pods}"
     return ""
 
 
@@ -242,12 +211,7 @@ INVARIANTS = {
 """Name → invariant."""
 
 
-_UNSCOPED = INVARIANTS | {"surge": INVARIANTS["surge"]._replace(predicate=_check_surge_of_pods)}
-
-
-def broken_by(
-    step: Step, before: Frozen, after: Frozen, *, defaults: Defaults = CURRENT
-) -> Violation | None:
+def broken_by(step: Step, before: Frozen, after: Frozen) -> Violation | None:
     """Return the first invariant that a step violates; O(Pods)."""
     for name, invariant in INVARIANTS.items():
         message = invariant.predicate(step, before, after)
@@ -261,9 +225,8 @@ def broken_by(
 
 def violations(trace: Trace) -> Iterator[Violation]:
     """Yield every violation in a run with frames, step by step."""
-    defaults = read_stored_defaults(trace.parameters)
     for before, step in pairwise(trace.steps):
         if before.frame is None or step.frame is None:
             continue
-        if violation := broken_by(step, before.frame, step.frame, defaults=defaults):
+        if violation := broken_by(step, before.frame, step.frame):
             yield violation

@@ -39,7 +39,6 @@ from k8sedu.kube.sim.kubectl_user import NAME, KubectlUser
 from k8sedu.kube.sim.lines import LINES, SYSTEM
 from k8sedu.kube.sim.observer import Observer
 from k8sedu.kube.sim.recording import BrokenPromiseError
-from k8sedu.kube.sim.release_settings import write_stored_releases
 from k8sedu.kube.sim.scheduler import Scheduler
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.limits import CLUSTER_REPLICAS, SERVED_REPLICAS
@@ -146,7 +145,7 @@ class LiveCluster:
         of simulated time, and `certificate` is the certificate with which they verify the API
         server. By default, the `capacity` follows from the settings.
         """
-        self.settings = settings.fill_in_defaults()
+        self.settings = settings
         self.seed = seed
         self.without = without
         self.lines: tuple[Fault, ...] = ()
@@ -371,7 +370,7 @@ class LiveCluster:
         if not self.settings.detailed_nodes:
             del settings["detailed_nodes"]  # the digest of a stored run covers its parameters
         return {
-            **write_stored_releases(settings),
+            **settings,
             "files": dict(self.files),
             "lines": tuple(line.format(SYSTEM) for line in lines),
             "without": self.without,

@@ -91,8 +91,8 @@ class Backends(NamedTuple):
 
 
 class Queue(NamedTuple):
-    """A Service whose Pods are equal and share one backlog, as in `kube.autoscale` and in the
-    clusters of k8sedu 0.8. Only the CPU limit bounds a Pod, even if it is more than one core.
+    """A Service whose Pods are equal and share one backlog, as in `kube.autoscale`. Only the CPU
+    limit bounds a Pod, even if it is more than one core.
     """
 
     requests: Flow = Flow()

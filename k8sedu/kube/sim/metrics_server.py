@@ -18,7 +18,6 @@ from k8sedu.kube.kubelet.registry import SYSTEMS, software
 from k8sedu.kube.sim.component import ComponentContext
 from k8sedu.kube.sim.kubelet import Kubelet
 from k8sedu.kube.sim.kubelets import Kubelets
-from k8sedu.kube.sim.traffic import Traffic
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
 
@@ -59,11 +58,6 @@ class MetricsContext(ComponentContext, Protocol):
     @property
     def kubelets(self) -> Kubelets:
         """The nodes."""
-        ...
-
-    @property
-    def traffic(self) -> Traffic:
-        """The requests from outside."""
         ...
 
 
@@ -178,7 +172,7 @@ def readings(cluster: MetricsContext, kubelet: Kubelet) -> tuple[dict[str, PodRe
         for record in runtime.seen.running:
             background_us = runtime.cpu_milli(record.name) * (now_ms - record.started_ms)
             queue_us = runtime.queues.measure_cpu_us(record)
-            used_us = background_us + queue_us + cluster.traffic.used_us(uid, record)
+            used_us = background_us + queue_us
             used_bytes = memory[record.name]
             if is_detailed:
                 used_bytes = used_bytes or _idle_mib(record.image) * 2**20

@@ -4,13 +4,12 @@ from collections.abc import Collection, Mapping
 from hashlib import md5
 from typing import Any, Literal
 
-from k8sedu.defaults import get_defaults
 from k8sedu.kube.api import times
 from k8sedu.kube.api.objects import Node
 from k8sedu.kube.api.objects.meta import Condition
 from k8sedu.kube.api.reader import AMOUNTS, plain_node
 from k8sedu.kube.proxy.settings import ProxySettings
-from k8sedu.releases import KUBERNETES_BUILD
+from k8sedu.releases import KUBERNETES, KUBERNETES_BUILD
 
 type NodeEvent = tuple[Literal["Normal", "Warning"], str, str]
 """The type, reason and message of an event about a node."""
@@ -159,7 +158,7 @@ def pod_network(number: int) -> str:
     return f"10.{244 + number // 256}.{number % 256}"
 
 
-def proxy_settings(name: str, number: int, release: str | None = None) -> ProxySettings:
+def proxy_settings(name: str, number: int, release: str = KUBERNETES) -> ProxySettings:
     """Return the machine settings of a node's kube-proxy."""
     ip = node_ip(number)
     network = pod_network(number)
@@ -169,7 +168,7 @@ def proxy_settings(name: str, number: int, release: str | None = None) -> ProxyS
         node_ip=ip,
         interfaces=interfaces,
         local_value="10.244.0.0/14",
-        release=release or get_defaults().kube_proxy,
+        release=release,
     )
 
 

@@ -295,7 +295,7 @@ class Recording:
         self._last_frame = frame
         if previous is None:
             return
-        violation = broken_by(step, previous, frame, defaults=self.cluster.defaults)
+        violation = broken_by(step, previous, frame)
         if violation is not None and self.alarm is not None:
             self.alarm(violation)
         elif violation is not None:

@@ -8,7 +8,6 @@ from operator import attrgetter
 from pathlib import Path
 from typing import Any, cast
 
-from k8sedu.defaults import rename_older_setting
 from k8sedu.host.progress import doing
 from k8sedu.kube.api.reader import DEFAULT_NODE_COUNT, warn
 from k8sedu.kube.api.sources import Objects
@@ -28,6 +27,7 @@ from k8sedu.language import Words, plural
 from k8sedu.limits import DURATION, LINES, check_digits, shown
 from k8sedu.sim.durations import read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault, read_faults, script_lines
+from k8sedu.sim.pins import unpin_scenario
 from k8sedu.sim.rehearsal import Process, Processes, list_functions, rehearse
 from k8sedu.sim.scenario import Scenario, settings_of
 from k8sedu.sim.scenario import read as read_scenario
@@ -273,7 +273,7 @@ def run_scenario(
         raise ClusterError(
             f"scenario {plan.name!r} is for the system {plan.system!r}, expected {SYSTEM}"
         )
-    settings = rename_older_setting(settings_of(plan))
+    settings = settings_of(unpin_scenario(plan))
     manifest_settings = [
         settings.pop(name) for name in ("objects", "manifests") if name in settings
     ]

@@ -8,12 +8,12 @@ from typing import Any, NamedTuple
 
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.sim.errors import ClusterError
-from k8sedu.kube.sim.release_settings import read_release, read_stored_releases, resolve_releases
+from k8sedu.kube.sim.proxy_release import read_release, read_stored_settings
 from k8sedu.language import inflect
 from k8sedu.limits import DURATION, HEARTBEATS, HOUR_MS, NODES
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.releases import KUBERNETES
-from k8sedu.sim.settings import Reader, choice, positive, read_version, switch, whole_number_rule
+from k8sedu.sim.settings import Reader, choice, positive, switch, whole_number_rule
 
 MAX_NODES = NODES.most
 MAX_API_SERVERS = 5
@@ -32,7 +32,6 @@ READER = Reader(
     duration_ms=whole_number_rule(1, DURATION.most),
     duration_s=positive,
     release=read_release,
-    defaults=read_version,
     requests_per_s=whole_number_rule(0, 1_000),
     metrics_ms=whole_number_rule(1_000, HOUR_MS),
     replica_quota=whole_number_rule(1),
@@ -71,7 +70,6 @@ class Settings(NamedTuple):
             password. Use it for your own manifests.
         release: The Kubernetes release of the kube-proxies, such as "1.33". The default is the
             newest one, which all other components always follow.
-        defaults: A version of k8sedu, such as "0.8.0", to repeat the model of that version.
     """
 
     nodes: int = 3
@@ -91,18 +89,13 @@ class Settings(NamedTuple):
 
     system_objects: bool = False
     detailed_nodes: bool = False
-    release: str | None = None
-    defaults: str | None = None
+    release: str = KUBERNETES
 
     @classmethod
     def thaw(cls, parameters: Mapping[str, Any]) -> Settings:
         """Return the settings among the parameters of a run."""
-        stored = read_stored_releases(parameters)
+        stored = read_stored_settings(parameters)
         return cls(**{name: stored[name] for name in cls._fields if name in stored})
-
-    def fill_in_defaults(self) -> Settings:
-        """Return settings that no longer depend on `k8sedu.defaults`."""
-        return self._replace(**resolve_releases(release=self.release, defaults=self.defaults))
 
     @property
     def has_detailed_nodes(self) -> bool:
@@ -117,7 +110,7 @@ class Settings(NamedTuple):
             ...
         k8sedu.kube.sim.errors.ClusterError: etcd_members is 2, expected one of 0, 1, 3, 5
         """
-        return READER.read_group(self).fill_in_defaults()
+        return READER.read_group(self)
 
 
 def check_heartbeats(nodes: int, *, duration_ms: float, heartbeat_ms: float) -> None:

@@ -53,7 +53,7 @@ def service_problems(found: ApiObject) -> Problems:
     yield from _validate_fields_for_type(spec)
 
 
-def validate_distribution(item: ApiObject, *, defaults: str | None = None) -> Problems:
+def validate_distribution(item: ApiObject) -> Problems:
     """Yield an error for a Service with an unknown `trafficDistribution`."""
     distribution = item.spec.traffic_distribution if isinstance(item, Service) else None
     if distribution is None or distribution in DISTRIBUTIONS:

@@ -121,8 +121,8 @@ ONLY_AT_CREATION = (
 """The fields whose errors do not prevent an update."""
 
 
-def problems_of(found: ApiObject, *, defaults: str | None = None) -> list[Problem]:
-    """Return all errors in a new object, by the rules of the k8sedu version in `defaults`.
+def problems_of(found: ApiObject) -> list[Problem]:
+    """Return all errors in a new object.
 
     >>> [
     ...     problem.sentence
@@ -136,22 +136,18 @@ def problems_of(found: ApiObject, *, defaults: str | None = None) -> list[Proble
     has_schema = found.SCHEMA and not found.HAS_OTHER_SCHEMAS
     schema_errors = custom_resources.problems(found.document(), found.SCHEMA) if has_schema else ()
     problems = [*_validate_metadata(found), *schema_errors, *(check(found) if check else ())]
-    problems += validate_distribution(found, defaults=defaults)
+    problems += validate_distribution(found)
     return sort_problems(problems, found.BUILT_IN) if found.BUILT_IN in FIELDS else problems
 
 
-def problems_of_update(
-    found: ApiObject, old: ApiObject, *, defaults: str | None = None
-) -> list[Problem]:
+def problems_of_update(found: ApiObject, old: ApiObject) -> list[Problem]:
     """Return all errors in an update of an object."""
     check = UPDATES.get(type(found)) or UPDATES_BY_NAME.get(found.BUILT_IN)
     problems = [
-        problem
-        for problem in problems_of(found, defaults=defaults)
-        if not problem.field.startswith(ONLY_AT_CREATION)
+        problem for problem in problems_of(found) if not problem.field.startswith(ONLY_AT_CREATION)
     ]
     # An earlier release may have stored an object that breaks a newer rule. It must stay editable.
-    inherited = problems_of(old, defaults=defaults) if problems else []
+    inherited = problems_of(old) if problems else []
     problems = [problem for problem in problems if problem not in inherited]
     return [
         *problems,

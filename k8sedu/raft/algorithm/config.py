@@ -9,9 +9,9 @@ embed/config.go and etcd-io/raft Config (`ElectionTick`, `PreVote`, `CheckQuorum
 
 from typing import NamedTuple
 
-from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import settings_class
+from k8sedu.releases import ETCD
 
 
 class ConfigError(K8sEduError, ValueError):
@@ -81,10 +81,8 @@ class Config(NamedTuple):
         >>> Config.etcd(release="3.4").pre_vote
         False
         """
-        defaults = get_defaults()
-        series = release or defaults.etcd
-        series = ".".join(str(series).split(".")[:2])
-        return ETCD_CONFIG._replace(pre_vote=series not in ("3.2", "3.3", "3.4"), etcd_rules=True)
+        series = ".".join(str(release or ETCD).split(".")[:2])
+        return ETCD_CONFIG._replace(pre_vote=series not in ("3.2", "3.3", "3.4"))
 
     def checked(self) -> Config:
         """Return this configuration if it is valid.
@@ -131,4 +129,4 @@ ETCD_CONFIG = Config(
     appends_inflight_max=512,
     etcd_rules=True,
 )
-"""The settings of a current etcd. Unlike `Config.etcd()`, they do not depend on `use_defaults`."""
+"""The settings of a current etcd."""

@@ -14,7 +14,8 @@ from k8sedu.errors import K8sEduError
 from k8sedu.host.memory_guard import MemoryLimitError, limit_run_memory
 from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
 from k8sedu.sim.faults import Fault, NoFaultsError, OneOrMoreFaults, read_faults, script_lines
-from k8sedu.sim.reruns import DifferentPastError, Reruns
+from k8sedu.sim.pins import drop_pins
+from k8sedu.sim.reruns import DifferentPastError, Reruns, describe_step
 from k8sedu.sim.settings import Need
 from k8sedu.sim.shared_faults import SHARED
 from k8sedu.trace import Frozen, Trace
@@ -89,15 +90,21 @@ def find_call(run: Trace, rebuild: Callable[[Trace], Call]) -> Call:
     except MemoryLimitError:
         raise  # with more memory, the run might be reproduced
     except K8sEduError, KeyError:
-        pass
-    else:
-        # The Pods of an older run are reconstructed, and lack what controllers have added.
-        has_same_inputs = rerun.parameters.evolve(pods=None) == run.parameters.evolve(pods=None)
-        if has_same_inputs and rerun.fork_point(run) == len(run):
-            return call
-    raise DifferentPastError(
-        "this run can be shown but not continued, because it was saved without its objects or"
-        " plugins, or by a release that simulates it differently; simulate it again"
+        raise _refuse_repetition("its inputs") from None
+    # The Pods of a saved run may be reconstructed, and then lack what controllers have added.
+    inputs = drop_pins(run.parameters).without("pods")
+    if any(rerun.parameters.get(name) != value for name, value in inputs.items()):
+        raise _refuse_repetition("its inputs")
+    if (index := rerun.fork_point(run)) < len(run):
+        raise _refuse_repetition(describe_step(run[index]))
+    return call
+
+
+def _refuse_repetition(part: str) -> DifferentPastError:
+    return DifferentPastError(
+        f"this run can be shown but not continued: k8sedu cannot reproduce {part}, because the file"
+        " lacks your objects or code, or because the model has changed since; simulate it again,"
+        " and fork the new run"
     )
 
 

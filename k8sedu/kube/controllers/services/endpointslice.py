@@ -15,7 +15,6 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import islice
 from typing import Any, NamedTuple
 
-from k8sedu.defaults import Defaults, get_defaults
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta, OwnerReference
@@ -87,7 +86,6 @@ class EndpointSliceController:
     def __init__(self, server: ApiServer, *, most: int = MAX_ENDPOINTS_PER_SLICE) -> None:
         self.server = server
         self.most = most
-        self.defaults = get_defaults()
         self.selected = SelectedPods(server)
         self.times = TriggerTimeTracker()
         self.nodes = Informer(server, Node)
@@ -172,7 +170,7 @@ class EndpointSliceController:
             endpoint_slice for endpoint_slice in existing if endpoint_slice not in owned
         )
         nodes = {node.name: node for node in self.nodes.cache}
-        drafts = draft_slices(service, pods, family, nodes, defaults=self.defaults)
+        drafts = draft_slices(service, pods, family, nodes)
         by_ports: dict[PortsKey, list[EndpointSlice]] = {}
         for endpoint_slice in owned:
             by_ports.setdefault(ports_key(endpoint_slice.ports), []).append(endpoint_slice)
@@ -208,8 +206,6 @@ def draft_slices(
     pods: Iterable[Pod],
     family: str,
     nodes: Mapping[str, Node],
-    *,
-    defaults: Defaults | None = None,
 ) -> dict[PortsKey, Draft]:
     """Return the desired endpoints of a Service in one address family, grouped by ports. `pods` are
     those that the Service selects.

@@ -36,11 +36,6 @@ class Allocation(NamedTuple):
     """The zone's proportional share of the endpoints, but at least the minimum."""
 
 
-def asks_for_hints(service: Service) -> bool:
-    """Return whether the Service requests hints."""
-    return any(service.metadata.annotations.get(name) in {"Auto", "auto"} for name in ANNOTATIONS)
-
-
 def read_preference(service: Service) -> str:
     """Return `AUTO` or the Service's traffic distribution, or "" if the Service has neither. The
     annotation takes precedence.
@@ -64,16 +59,6 @@ def add_hints(service: Service, endpoints: list[Endpoint], nodes: Iterable[Node]
         _add_locality_hints(endpoint, preference) if endpoint.conditions.ready else endpoint
         for endpoint in endpoints
     ]
-
-
-def add_uncorrected_hints(
-    service: Service, endpoints: list[Endpoint], nodes: Iterable[Node]
-) -> list[Endpoint]:
-    """Return endpoints with the hints of a run without `Correction.TOPOLOGY_HINTS`."""
-    if asks_for_hints(service):
-        return add_zone_hints(endpoints, zone_shares(nodes))
-    preference = read_preference(service)
-    return add_distribution_hints(endpoints, preference) if preference else endpoints
 
 
 def _select_workers(nodes: Iterable[Node]) -> list[Node]:
@@ -160,22 +145,18 @@ def add_zone_hints(endpoints: list[Endpoint], shares: Mapping[str, float]) -> li
     ]
 
 
-def add_distribution_hints(endpoints: list[Endpoint], distribution: str) -> list[Endpoint]:
-    """Return the endpoints with the hints for a Service's traffic distribution: each endpoint
-    serves its own zone or node.
+def _add_locality_hints(endpoint: Endpoint, distribution: str) -> Endpoint:
+    """Return an endpoint with the hints for a Service's traffic distribution: it serves its own
+    zone or node.
 
     >>> here = Endpoint(zone="a", node_name="n1")
-    >>> add_distribution_hints([here], "PreferClose")[0].hints
+    >>> _add_locality_hints(here, "PreferClose").hints
     Frozen(forZones=(Frozen(name='a'),))
-    >>> add_distribution_hints([here], "PreferSameNode")[0].hints
+    >>> _add_locality_hints(here, "PreferSameNode").hints
     Frozen(forZones=(Frozen(name='a'),), forNodes=(Frozen(name='n1'),))
 
     Source: KEP-4444 (PreferClose, since 1.35 called PreferSameZone), KEP-3015 (PreferSameNode).
     """
-    return [_add_locality_hints(endpoint, distribution) for endpoint in endpoints]
-
-
-def _add_locality_hints(endpoint: Endpoint, distribution: str) -> Endpoint:
     hints = {"forZones": [{"name": endpoint.zone}]} if endpoint.zone else {}
     if distribution == "PreferSameNode" and endpoint.node_name:
         hints["forNodes"] = [{"name": endpoint.node_name}]

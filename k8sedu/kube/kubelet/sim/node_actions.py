@@ -5,7 +5,6 @@ one.
 from functools import partial
 from shlex import split
 
-from k8sedu.defaults import get_defaults
 from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.sim.api_link import ApiLink, usual_behavior
 from k8sedu.kube.kubelet.sim.localhost import fetch_on_node
@@ -39,7 +38,6 @@ class NodeActions:
         self.state = state
         self.api = api
         self.load = load
-        self._defaults = get_defaults()
         self._created = set[str]()
         self._undelivered: list[RunningLine] = []
         """The lines about which the kubelet learns when the node is reconnected."""

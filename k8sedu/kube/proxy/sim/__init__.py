@@ -34,7 +34,6 @@ from k8sedu.kube.proxy.sim.scaling import Cost, scaling
 from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings, scenario_of
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
 from k8sedu.kube.proxy.sync_limits import count_free_syncs
-from k8sedu.kube.sim.release_settings import read_stored_releases
 from k8sedu.language import plural
 from k8sedu.limits import PROXY_DURATION
 from k8sedu.sim.durations import covering_ms, read_duration_ms
@@ -108,8 +107,7 @@ def _has_outside_traffic(run: Trace, arguments: Mapping[str, Any]) -> bool:
 
 
 def _exceeds_burst(run: Trace, _: object) -> bool:
-    release = read_stored_releases(run.parameters)["release"]
-    return len(run.where("endpoints_changed")) > count_free_syncs(release)
+    return len(run.where("endpoints_changed")) > count_free_syncs(run.parameters.release)
 
 
 @READER.serves(
@@ -164,7 +162,6 @@ def simulate(
     outside_per_s: Number = 0,
     external_policy: str | None = None,
     release: str | None = None,
-    defaults: str | None = None,
     faults: OneOrMoreFaults | None = None,
     processes: Processes = (),
     balancer: BalancerFunction | None = None,
@@ -212,7 +209,6 @@ def simulate(
         external_policy: Cluster or Local. If it is set here or in `objects`, outside connections
             enter at every node in turn, and otherwise at `node-1`.
         release: the Kubernetes release of kube-proxy, such as "1.33"; by default the newest.
-        defaults: a version of k8sedu, such as "0.8.0", to repeat the model of that version.
         faults: more lines of the script.
         processes: generator functions `(env, cluster)` that react to the run as SimPy processes;
             see `k8sedu.kube.proxy.sim.processes.Controls`. What they do becomes part of the script.

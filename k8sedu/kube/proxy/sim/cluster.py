@@ -74,7 +74,6 @@ class ServiceCluster(Cluster):
         objects: RunObjects = EXAMPLE,
         chooser: Chooser | None = None,
     ) -> None:
-        given = given.fill_in_defaults()
         self.given = given
         """The current settings of the run, as opposed to those of the underlying cluster."""
         self.objects = objects
@@ -103,7 +102,6 @@ class ServiceCluster(Cluster):
             list_ms=1,
             proxy_sync_ms=given.min_sync_ms,
             release=given.release,
-            defaults=given.defaults,
         )
         nodes = tuple(map(make_room, objects.nodes[: given.nodes]))
         super().__init__(settings, recorder, seed=seed, own_nodes=nodes)

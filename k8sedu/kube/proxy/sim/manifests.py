@@ -51,7 +51,7 @@ def read_manifests(
     # A Service on its own gets the usual Pods, unlike one whose selector misses the given Pods.
     if any(isinstance(manifest, (Pod, *WORKLOADS)) for manifest in objects):
         settings = settings._replace(pods=len(pods))
-    settings = settings._replace(**explicit).fill_in_defaults()
+    settings = settings._replace(**explicit)
     _check_service(service, settings)
     run_objects = RunObjects(
         service=_prepare_service(service, pods),
@@ -66,7 +66,7 @@ def read_manifests(
 
 
 def _check_service(service: Service, settings: RunSettings) -> None:
-    for problem in validate_distribution(service, defaults=settings.defaults):
+    for problem in validate_distribution(service):
         raise ProxyRunError(f"the Service {service.name} is invalid: {problem.sentence}")
     if settings.outside_per_s and not settings.external_policy:
         raise ProxyRunError(

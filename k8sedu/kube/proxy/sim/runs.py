@@ -18,8 +18,9 @@ from k8sedu.kube.proxy.sim.balancer import Balancer, BalancerFunction, Choices
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings, RunTooLongError
-from k8sedu.kube.sim.release_settings import read_stored_releases, resolve_releases
+from k8sedu.kube.sim.proxy_release import read_stored_settings
 from k8sedu.limits import PROXY_DURATION
+from k8sedu.releases import KUBERNETES
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import Fork, Reruns, Resumable, Resumption
@@ -49,7 +50,7 @@ class Parameters(NamedTuple):
         """Return the parameters that a trace has."""
         setting_values = {
             name: value
-            for name, value in read_stored_releases(stored).items()
+            for name, value in read_stored_settings(stored).items()
             if name not in ("plan", "objects", "balancer")
         }
         settings = READER.read_group(RunSettings(**setting_values))
@@ -71,7 +72,7 @@ class Parameters(NamedTuple):
             )
         if callable(balancer):
             balancer = Balancer(balancer)
-        settings = self.settings.fill_in_defaults()
+        settings = self.settings
         if round(settings.duration_ms * 1_000) != self.duration_us:
             duration_ms = -(-self.duration_us // 1_000)  # rounded up
             if duration_ms > PROXY_DURATION.most:
@@ -165,8 +166,7 @@ def read_parameters(
     lines, settings = read_plan_and_settings(scenario)
     seed = settings.pop("seed", 0)
     settings = READER.read(settings)
-    settings |= resolve_releases(release=settings.get("release"), defaults=settings.get("defaults"))
-    parameters = Parameters.thaw({**settings, "plan": lines})
+    parameters = Parameters.thaw({"release": KUBERNETES, **settings, "plan": lines})
     if balancer is not None:
         parameters = parameters._replace(balancer=Balancer(balancer))
     return parameters.checked(), seed

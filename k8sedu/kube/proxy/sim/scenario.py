@@ -10,11 +10,11 @@ The settings of `simulate` come before the lines.
 from pathlib import Path
 from typing import Any
 
-from k8sedu.defaults import rename_older_setting
 from k8sedu.kube.proxy.faults import SYSTEM
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
-from k8sedu.kube.sim.release_settings import read_stored_releases
+from k8sedu.kube.sim.proxy_release import read_stored_settings
+from k8sedu.sim.pins import unpin_scenario
 from k8sedu.sim.scenario import Scenario, read
 from k8sedu.trace import Frozen, Trace
 
@@ -31,7 +31,7 @@ def read_plan_and_settings(
     parsed = scenario if isinstance(scenario, Scenario) else read(scenario)
     settings = {
         name: tuple(value) if isinstance(value, list) else value
-        for name, value in rename_older_setting(parsed.parameters).items()
+        for name, value in unpin_scenario(parsed).parameters.items()
     }
     valid_names = {*RunSettings._fields, "seed"}
     if isinstance(settings.get("objects"), dict):
@@ -61,6 +61,6 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
     at 500 kill web-2
     """
     faults = read_script(trace.parameters.plan)
-    parameters = read_stored_releases(trace.parameters)
+    parameters = read_stored_settings(trace.parameters)
     settings = {name: value for name, value in parameters.items() if name != "plan"}
     return Scenario(SYSTEM, Frozen({**settings, "seed": trace.seed}), faults, name)

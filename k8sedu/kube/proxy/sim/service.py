@@ -1,7 +1,7 @@
 """The Service of a run with its Pods and nodes, as the API server gets them."""
 
 from k8sedu.kube.api.objects import Node, Pod, Service
-from k8sedu.kube.api.reader import AMOUNTS, plain_node
+from k8sedu.kube.api.reader import AMOUNTS
 from k8sedu.kube.proxy.example_service import ADDRESS
 from k8sedu.kube.proxy.packet import Protocol
 from k8sedu.kube.proxy.run_objects import EXAMPLE, RunObjects
@@ -53,20 +53,6 @@ def make_room(node: Node) -> Node:
     document = node.document()
     size = {**AMOUNTS, **document.get("status", {}).get("allocatable", {}), "pods": AMOUNTS["pods"]}
     return Node.of({**document, "spec": {}, "status": {"allocatable": size}})
-
-
-def reduce_to_uncorrected(objects: RunObjects) -> RunObjects:
-    """Return what a run without `Correction.OWN_SERVICE` keeps of the objects."""
-    spec = objects.service.spec
-    reduced_spec = EXAMPLE.service.spec.evolve(
-        ports=spec.ports[:1],
-        publish_not_ready_addresses=spec.publish_not_ready_addresses,
-    )
-    metadata = EXAMPLE.service.metadata.evolve(name=objects.service.name)
-    return objects._replace(
-        service=Service(metadata=metadata, spec=reduced_spec),
-        nodes=tuple(Node.of(plain_node(name)) for name in objects.node_names),
-    )
 
 
 def web_pod(name: str, node: str, *, grace_s: int = 30, service: Service = EXAMPLE.service) -> Pod:

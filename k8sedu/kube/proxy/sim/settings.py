@@ -7,14 +7,14 @@ from k8sedu.kube.proxy.ipvs.schedulers import SCHEDULERS
 from k8sedu.kube.proxy.node import MODES
 from k8sedu.kube.proxy.settings import is_release_at_least
 from k8sedu.kube.proxy.sim.published import estimate_partial_sync_seconds, published_seconds
-from k8sedu.kube.sim.release_settings import read_release, resolve_releases, write_stored_releases
+from k8sedu.kube.sim.proxy_release import read_release
 from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS, PROXY_REQUESTS, Limit, LimitError
 from k8sedu.loading.settings_classes import documents_fields
+from k8sedu.releases import KUBERNETES
 from k8sedu.sim.settings import (
     Reader,
     choice,
     number,
-    read_version,
     span,
     whole_number_rule,
 )
@@ -48,7 +48,6 @@ READER = Reader(
         ("endpoints_delay_ms", "watch_delay_ms"), span(whole_number_rule(), is_pair=True)
     ),
     release=read_release,
-    defaults=read_version,
     mode=choice(MODES),
     scheduler=choice(SCHEDULERS),
     protocol=choice(("TCP", "UDP")),
@@ -90,7 +89,6 @@ class RunSettings(NamedTuple):
         external_policy: Cluster or Local; outside connections then enter at every node in turn.
             Without it, they all enter at `node-1`, as with Cluster.
         release: The Kubernetes release of kube-proxy, such as "1.33"; by default the newest.
-        defaults: A version of k8sedu, such as "0.8.0", to repeat the model of that version.
     """
 
     mode: str = "iptables"
@@ -111,16 +109,11 @@ class RunSettings(NamedTuple):
     start_ms: int = 1_500
     outside_per_s: int = 0
     external_policy: str = ""
-    release: str | None = None
-    defaults: str | None = None
-
-    def fill_in_defaults(self) -> RunSettings:
-        """Return settings that no longer depend on `k8sedu.defaults`."""
-        return self._replace(**resolve_releases(release=self.release, defaults=self.defaults))
+    release: str = KUBERNETES
 
     def is_at_least(self, release: str) -> bool:
         """Return whether the simulated release is this one or a later one."""
-        return is_release_at_least(self.fill_in_defaults().release, release)
+        return is_release_at_least(self.release, release)
 
     def check(self) -> None:
         """Raise ProxyRunError if a setting is not valid."""
@@ -149,7 +142,7 @@ class RunSettings(NamedTuple):
         """Return the settings that a trace records. The outside client is among them only if there
         is one, so that runs without it keep their digests.
         """
-        settings = write_stored_releases(self.fill_in_defaults()._asdict())
+        settings = self._asdict()
         for name in ("outside_per_s", "external_policy"):
             if not settings[name]:
                 del settings[name]
@@ -159,8 +152,7 @@ class RunSettings(NamedTuple):
     def sync_us(self) -> int:
         """The duration of a sync after a change of one Service; 0 for modes without figures."""
         seconds = published_seconds(self.mode, self.services) or 0.0
-        has_partial_syncs = self.mode == "iptables" and self.is_at_least("1.27")
-        if has_partial_syncs:
+        if self.mode == "iptables" and self.is_at_least("1.27"):
             # The figures come from different machines, but a partial sync is never the slower one.
             seconds = min(seconds, estimate_partial_sync_seconds(self.services))
         return int(1e6 * seconds)

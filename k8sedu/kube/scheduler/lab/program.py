@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Iterator, Mapping
 from functools import lru_cache
 
-from k8sedu.defaults import CURRENT
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects import ApiObject
@@ -24,9 +23,6 @@ def write_program(run: Trace) -> str:
     script = "".join(f"{write_line(line.time_us, line.text)}\n" for line in run.script)
     duration = f"duration_ms={run.parameters.duration_ms}"
     call = f"run = scheduler.simulate(script=script, {arguments}, {duration})"
-    if simulation.version != CURRENT.version:
-        imports = f"from k8sedu import use_defaults\n{imports}"
-        call = f"with use_defaults({simulation.version!r}):\n    {call}"
     return f'{imports}\n\nscript = {_quote_text(script)}\n{definitions}{call}\nrun.play("scheduling")\n'
 
 

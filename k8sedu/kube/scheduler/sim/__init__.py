@@ -21,13 +21,11 @@ Source: kubernetes 1.35, pkg/scheduler.
 """
 
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any, cast
 
-from k8sedu.defaults import NEWEST_FIRST, ORIGINAL, get_defaults, use_defaults
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api.reader import warn
 from k8sedu.kube.api.sources import Objects
@@ -58,7 +56,6 @@ from k8sedu.loading.settings_classes import documents_settings
 from k8sedu.releases import KUBERNETES
 from k8sedu.sim.faults import Fault, OneOrMoreFaults
 from k8sedu.sim.rehearsal import Processes
-from k8sedu.sim.reruns import DifferentPastError
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.sim.settings import Need
@@ -220,8 +217,7 @@ def simulate(  # noqa: D417 (the decorator adds the others)
     failures, orders = split_faults_and_orders(rehearsal.faults, ())
     run_settings = run_settings._replace(faults=failures, changes=orders)
     rerun = partial(
-        _simulate_as,
-        get_defaults().version,
+        simulate,
         workload=cell,
         objects=initial,
         arrivals=arriving,
@@ -232,12 +228,6 @@ def simulate(  # noqa: D417 (the decorator adds the others)
     run = _record_run(inputs, run_settings, call, seed=seed, frames=frames)
     has_secret = any(item.KIND == "Secret" for item in (*initial, *(item for _, item in arriving)))
     return rehearsal.mark(call.attach_to(replace(run, is_private=has_secret)))
-
-
-def _simulate_as(version: str, /, **arguments: Any) -> Trace:
-    """Simulate with the defaults of a version of k8sedu, so that a fork keeps those of its run."""
-    with use_defaults(version):
-        return simulate(**arguments)
 
 
 def _check_settings(inputs: Inputs, settings: Settings) -> None:
@@ -304,8 +294,7 @@ def vary(run: Trace, faults: Iterable[Fault], *, duration_us: int, **options: An
     """Simulate a run from its beginning with more lines; see `Verbs.vary`."""
     call = call_of(run).with_lines(faults, duration_us)
     if isinstance(call.simulate, LiveRecord):  # a lab's simulation knows only one seed
-        version = call.simulate.simulation.version
-        call = call._replace(simulate=partial(_simulate_as, version, **call.keywords))
+        call = call._replace(simulate=partial(simulate, **call.keywords))
     return call.run(**options)
 
 
@@ -316,20 +305,7 @@ def repeat(run: Trace) -> Trace:
 
 def call_of(run: Trace) -> Call:
     """Return the call of `simulate` that gives a run."""
-    # A run does not store its defaults, because they matter only if admission changes a Pod,
-    # or if a newer rule rejects an object.
-    for defaults in NEWEST_FIRST[:-1]:
-        with suppress(DifferentPastError, RunError):
-            return find_call(_update_steps(run), partial(_rebuild_call, defaults.version))
-    try:
-        return find_call(_update_steps(run), partial(_rebuild_call, ORIGINAL.version))
-    except DifferentPastError:
-        if is_older(run) and _has_replacement(run):
-            raise DifferentPastError(
-                "this run can be shown but not continued, because k8sedu 0.6.0 or older saved it,"
-                " and those releases replaced its Pods later than Kubernetes does; simulate it again"
-            ) from None
-        raise
+    return find_call(_update_steps(run), _rebuild_call)
 
 
 def _update_steps(run: Trace) -> Trace:
@@ -341,14 +317,8 @@ def _update_steps(run: Trace) -> Trace:
     return replace(run, steps=tuple(steps))
 
 
-def _has_replacement(run: Trace) -> bool:
-    originals = {pod.key for pod in name_pods(run).parameters.pods.values()}
-    return any(step.detail.pod not in originals for step in run.where("pop"))
-
-
-def _rebuild_call(version: str, run: Trace) -> Call:
+def _rebuild_call(run: Trace) -> Call:
     arguments = read_source(run)
-    with use_defaults(version):
-        faults = read_script(arguments.pop("faults"))
+    faults = read_script(arguments.pop("faults"))
     duration_us = arguments.pop("duration_ms") * 1_000
-    return Call(partial(_simulate_as, version, **arguments), faults, duration_us, read_script)
+    return Call(partial(simulate, **arguments), faults, duration_us, read_script)

@@ -212,7 +212,7 @@ def inputs_from_objects(
     other_documents: list[Document] = []
     admission = Admission()
     for at_ms, item in watch_memory(sorted(timed_expansion, key=_rank_by_creation)):
-        if admission and not isinstance(item, Pod):
+        if not isinstance(item, Pod):
             admission.add(item)
         if isinstance(item, Pod):
             part = _plan_pod(

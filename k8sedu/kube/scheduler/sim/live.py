@@ -6,11 +6,9 @@ the manifests, and some changes have no step, such as the taint that follows a c
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import partial
 from pkgutil import resolve_name
 from typing import Any, cast
 
-from k8sedu.defaults import use_defaults
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.scheduler.frames import RunFrame
 from k8sedu.kube.scheduler.samples import Sample
@@ -36,19 +34,16 @@ class LiveSimulation:
     """Simulates runs that differ only in their scripts and their lengths.
 
     Args:
-        version: the version of k8sedu whose defaults apply.
-        keywords: the other arguments of `simulate`, as in `Call.keywords`.
+        keywords: the arguments of `simulate`, as in `Call.keywords`.
     """
 
-    def __init__(self, version: str, keywords: Mapping[str, Any], *, seed: int) -> None:
-        self.version = version
+    def __init__(self, keywords: Mapping[str, Any], *, seed: int) -> None:
         self.keywords = keywords
         self.seed = seed
         settings = {name: keywords[name] for name in Settings._fields if name in keywords}
         self.settings = Settings(duration_ms=DURATION.most, **settings)
         sources = keywords["workload"], keywords["objects"], keywords["arrivals"]
-        with use_defaults(version):
-            self.inputs = choose_inputs(*sources, self.settings, seed=seed, nodes=keywords["nodes"])
+        self.inputs = choose_inputs(*sources, self.settings, seed=seed, nodes=keywords["nodes"])
         self._idle: list[tuple[Checkpoints, list[Sample]]] = []
         """Empty while a run uses the checkpoints, and after it has failed."""
 
@@ -64,7 +59,7 @@ class LiveSimulation:
             # That module loads kubectl and the shell, which a plain run does not need.
             checkpoints = Checkpoints(resolve_name("k8sedu.kube.sim.live:ACCESSES"))
             samples = []
-        with use_defaults(self.version), pause_gc():
+        with pause_gc():
             cluster = self._resume(checkpoints, samples, failures + orders, 1_000 * duration_ms)
             record = LiveRecord(self, tuple(samples), dict(cluster.recording.task_pods.parts))
             call = Call(record, failures + orders, 1_000 * duration_ms, read_script)
@@ -129,11 +124,7 @@ def repeat_live(call: Call, *, seed: int, **changes: Any) -> Trace:
     if "nodes" not in call.keywords:
         # The call of a loaded run has only some arguments, and `simulate` completes them.
         call = call.run(seed=seed, frames=False).resumption
-    if isinstance(call.simulate, LiveRecord):
-        version = call.simulate.simulation.version
-    else:
-        (version,) = cast("partial[Trace]", call.simulate).args
-    simulation = LiveSimulation(version, {**call.keywords, **changes}, seed=seed)
+    simulation = LiveSimulation({**call.keywords, **changes}, seed=seed)
     return simulation.run(call.faults, int(call.duration_us) // 1_000)
 
 

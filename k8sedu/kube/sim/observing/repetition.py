@@ -29,7 +29,7 @@ from k8sedu.kube.sim.observer import Observer
 from k8sedu.kube.sim.observing.kubelets import KubeletObserver
 from k8sedu.kube.sim.observing.scheduling import SchedulingObserver
 from k8sedu.kube.sim.observing.services import read_state
-from k8sedu.kube.sim.release_settings import read_stored_releases
+from k8sedu.kube.sim.proxy_release import read_stored_settings
 from k8sedu.kube.sim.routing import Decision
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.limits import LAB_REPLICAS
@@ -198,7 +198,7 @@ def repeat(
     Raises:
         RepetitionError: the run has another source, or an input that it does not store.
     """
-    parameters = read_stored_releases(run.parameters)
+    parameters = read_stored_settings(run.parameters)
     if parameters.keys() - set(Settings._fields) != {"files", "lines", "without"}:
         raise RepetitionError(
             "this view repeats the run, which is possible only for runs of kube.simulate and"

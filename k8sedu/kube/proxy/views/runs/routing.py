@@ -199,6 +199,9 @@ def _read_service_facts(parameters: Frozen, objects: RunObjects) -> ServiceFacts
     is_internal_local = parameters.internal_policy == "Local"
     is_external_local = parameters.get("external_policy") == "Local"
     facts = service_facts(objects.service)
+    if "release" not in parameters or parameters.get("is_corrected") is False:
+        # Such a saved run comes from a model that ignored these parts of the Service.
+        facts = facts._replace(preference="", more_ports=0)
     return facts._replace(
         cluster_ip=ADDRESS,
         protocol=parameters.protocol,
