@@ -32,7 +32,6 @@ small script starts fast.
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach
-from k8sedu.loading.renamed import install
 
 if TYPE_CHECKING:
     from k8sedu import borg as borg
@@ -69,5 +68,4 @@ if TYPE_CHECKING:
 
 __version__ = "0.10.0"
 
-install()
 attach(__name__, "__version__")

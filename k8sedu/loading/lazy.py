@@ -133,10 +133,8 @@ class _Package(_Importable):
 
     def __setattr__(self, name: str, value: object) -> None:
         path = f"{self.__name__}.{name}"
-        # After the import of an older path, the module's own name differs from `path`.
-        if isinstance(value, ModuleType) and value is sys.modules.get(path):
-            if value.__name__ == path:
-                self._prepare_submodule(name, value)
+        if isinstance(value, ModuleType) and value.__name__ == path:
+            self._prepare_submodule(name, value)
             module, original = self._sources().get(name, (self.__name__, name))
             if f"{module}.{original}" != path:
                 return

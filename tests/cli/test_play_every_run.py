@@ -27,7 +27,7 @@ RUNS: dict[Callable[..., Any], Callable[[], Trace]] = {
     borg.simulate: lambda: borg.simulate(duration_ms=3_000),
     docker.simulate: docker.simulate,
     etcd.simulate: lambda: etcd.simulate(seed=7, duration_ms=300),
-    etcd.tell: lambda: etcd.tell("put a 1"),
+    etcd.run_commands: lambda: etcd.run_commands("put a 1"),
     etcd.write_log: lambda: etcd.write_log(["append 1 1 put a 1"]),
     kube.apiserver.tell: lambda: kube.apiserver.tell(["ann create db a=1"]),
     kube.autoscale: lambda: kube.autoscale(duration_s=120),

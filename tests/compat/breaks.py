@@ -15,7 +15,6 @@ from types import CodeType, ModuleType
 from typing import Any, NamedTuple
 
 from compat.surface import COMMANDS, Entry, commands, describe, describe_member
-from k8sedu.loading.renamed import RENAMED, current
 
 
 def breaks(entries: Iterable[Entry], flags: Mapping[str, str] | None = None) -> set[str]:
@@ -28,19 +27,6 @@ def breaks(entries: Iterable[Entry], flags: Mapping[str, str] | None = None) -> 
         else:
             found.update(_of_name(entry))
     return found
-
-
-def decisions(text: str) -> dict[str, str]:
-    """Return sentence → reason for the text of `removed.txt`, where each reason is followed by its
-    indented sentences. A sentence without a reason has an empty one.
-    """
-    decided, reason = {}, ""
-    for line in text.splitlines():
-        if line.startswith(" ") and line.strip():
-            decided[line.strip()] = reason
-        elif not line.startswith("#"):
-            reason = line.strip()
-    return decided
 
 
 # -- names -----------------------------------------------------------------------------------------
@@ -74,10 +60,10 @@ def _of_name(entry: Entry) -> Iterator[str]:
         return
     where, value = f"{entry.module}.{entry.name}", getattr(module, name)
     if not member:
-        yield from _compare(where, entry, describe(value), value)
+        yield from _compare(where, entry, describe(value))
     elif inspect.isclass(value) and has_member(value, member):
         now = describe_member(value, member)
-        yield from _compare(where, entry, now, getattr(value, member, None))
+        yield from _compare(where, entry, now)
     elif inspect.isclass(value):
         yield f"{where} is gone"
 
@@ -113,7 +99,7 @@ def _set_on_self(code: CodeType) -> Iterator[str]:
             yield from _set_on_self(inner)
 
 
-def _compare(where: str, was: Entry, now: tuple[str, str], value: Any) -> Iterator[str]:
+def _compare(where: str, was: Entry, now: tuple[str, str]) -> Iterator[str]:
     """Compare the kind and the arguments of a name that still exists."""
     kind, *bases = was.kind.split(":")
     kind_now, *bases_now = now[0].split(":")
@@ -123,22 +109,10 @@ def _compare(where: str, was: Entry, now: tuple[str, str], value: Any) -> Iterat
     if kind != kind_now and (kind != "value" or (is_field and kind_now == "function")):
         yield f"{where} was a {kind} and is a {kind_now}"
         return
-    if bases:
-        # A base class may have been renamed, or may be today's name of the class itself.
-        for base in set(bases) - {*bases_now, value.__name__}:
-            if base not in _older_names(value):
-                yield f"{where} can no longer be caught as {base}"
+    for base in set(bases) - set(bases_now):
+        yield f"{where} can no longer be caught as {base}"
     if was.takes and now[1] and was.takes != now[1]:
-        broken = list(_of_call(where, was.takes, now[1], value))
-        if broken and hasattr(value, "older_form"):
-            broken = list(_of_call(where, was.takes, describe(value.older_form())[1], None))
-        yield from broken
-
-
-def _older_names(error: type) -> Iterator[str]:
-    """Yield the older names of an error's base classes."""
-    paths = {f"{base.__module__}.{base.__name__}" for base in error.__mro__}
-    return (old.rpartition(".")[2] for old in RENAMED if current(old) in paths)
+        yield from _of_call(where, was.takes, now[1])
 
 
 # -- arguments -------------------------------------------------------------------------------------
@@ -154,11 +128,9 @@ class Arguments(NamedTuple):
     takes_any_name: bool
 
 
-def _arguments(signature: str, renamed: Mapping[str, str]) -> Arguments:
+def _arguments(signature: str) -> Arguments:
     function: Any = ast.parse(f"def f{signature}: pass").body[0]
     found = function.args
-    for each in (*found.posonlyargs, *found.args, *found.kwonlyargs):
-        each.arg = renamed.get(each.arg, each.arg)
     positional = [each.arg for each in (*found.posonlyargs, *found.args)]
     keywords = [each.arg for each in found.kwonlyargs]
     named = [*(each.arg for each in found.args), *keywords]
@@ -175,15 +147,9 @@ def _arguments(signature: str, renamed: Mapping[str, str]) -> Arguments:
     )
 
 
-def _of_call(where: str, old: str, new: str, value: Any) -> Iterator[str]:
+def _of_call(where: str, old: str, new: str) -> Iterator[str]:
     """Every valid call must stay valid and have the same meaning."""
-    adapters = [value, value.__new__, value.__init__] if inspect.isclass(value) else [value]
-    renamed = {
-        old_name: new_name
-        for adapter in adapters
-        for old_name, new_name in getattr(adapter, "older_keywords", {}).items()
-    }
-    was, now = _arguments(old, renamed), _arguments(new, {})
+    was, now = _arguments(old), _arguments(new)
     for name in was.named:
         if name not in now.named and not now.takes_any_name:
             yield f"{where}() no longer takes {name}"

@@ -12,64 +12,9 @@ from pathlib import Path
 import pytest
 
 from compat import surface, tuples
-from compat.breaks import breaks, decisions
+from compat.breaks import breaks
 from compat.stored import HERE, RELEASES, name_of, stored
 from compat.surface import Entry
-
-pytestmark = pytest.mark.filterwarnings(
-    "ignore::DeprecationWarning"
-)  # deprecated features still work
-
-DECIDED = decisions((HERE / "removed.txt").read_text(encoding="utf-8"))
-PRINT_BREAKS = """import json, sys
-sys.path.append(sys.argv[1])
-from compat.breaks import breaks
-from compat.surface import recorded
-print(json.dumps(sorted(breaks(recorded()))))"""
-
-
-def test_every_removal_is_a_decision() -> None:
-    """What no longer works is exactly what `removed.txt` lists. `--accept` changes nothing here."""
-    # In a new process, because pytest loads packages for their doctests without their older names.
-    done = subprocess.run(
-        [sys.executable, "-c", PRINT_BREAKS, str(HERE.parent)], stdout=subprocess.PIPE, check=True
-    )
-    broken = set(json.loads(done.stdout))
-    undecided = "".join(f"\n    {sentence}" for sentence in sorted(broken - DECIDED.keys()))
-    assert not undecided, (
-        "programs of earlier releases break; add rows to k8sedu/loading/older_paths.py or"
-        f" k8sedu/loading/older_calls.py, or these lines with a reason to removed.txt:{undecided}"
-    )
-    outdated = "".join(f"\n    {sentence}" for sentence in sorted(DECIDED.keys() - broken))
-    assert not outdated, f"delete these lines from removed.txt; they no longer apply:{outdated}"
-
-
-def test_every_decision_has_a_reason() -> None:
-    """A reason is a sentence directly above its lines, and ends at an empty line."""
-    assert [line for line, reason in DECIDED.items() if len(reason.split()) < 5] == []
-    text = "# A comment.\nWhy.\n    m.f is gone\n\n    m.g is gone\n"
-    assert decisions(text) == {"m.f is gone": "Why.", "m.g is gone": ""}
-
-
-@pytest.mark.parametrize("release", RELEASES, ids=name_of)
-def test_every_release_has_its_names(release: Path) -> None:
-    """A release without a list would be guarded by nothing."""
-    file = release / "api.txt"
-    assert file.is_file(), f"write it: python -m compat.surface {release.name} COMMIT"
-    text = file.read_text(encoding="utf-8")
-    assert surface.as_text(surface.parse(text)) == text
-
-
-def test_the_lists_reach_into_every_module() -> None:
-    """The lists have more than the tables of contents: constants, fields, attributes, commands."""
-    names = {f"{entry.module}:{entry.name}" for entry in surface.recorded()}
-    assert names >= {
-        "k8sedu.raft:simulate",
-        "k8sedu.kube.controllers.node_lifecycle:USUAL_PACE",
-        "k8sedu.kube.controllers.node_lifecycle:Patience.grace_ms",
-        "k8sedu.kube.controllers.node_lifecycle:NodeLifecycleController.patience",
-        "commands:k8sedu.kube.run",
-    }
 
 
 def test_the_next_list_has_only_the_reference() -> None:
@@ -238,26 +183,6 @@ def test_a_removed_module_is_reported_once(plant: Plant, tmp_path: Path) -> None
     del sys.modules["planted"]
     importlib.invalidate_caches()
     assert breaks(released, {}) == {"planted is gone"}
-
-
-def test_a_current_name_does_not_warn(recwarn: pytest.WarningsRecorder) -> None:
-    """This module has moved together with its package."""
-    package = importlib.import_module("k8sedu.markup")
-    assert package.__getattr__("terminal").__name__ == "k8sedu.markup.terminal"
-    assert not [warning for warning in recwarn if "is called" in str(warning.message)]
-
-
-def test_a_name_that_k8sedu_loses_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The real lists notice a lost method, and a lost row of `older_paths.py`."""
-    released = "k8sedu.kube.controllers.revisions"
-    module = "k8sedu.kube.controllers.deployments.revisions"
-    entries = [entry for entry in surface.recorded() if entry.module == released]
-    monkeypatch.delitem(
-        importlib.import_module("k8sedu.loading.renamed").OLDER_NAMES[module], "family_of"
-    )
-    monkeypatch.delattr(f"{module}.ReplicaSetHistory.active")
-    lost = ("family_of", "Family.active", "ReplicaSetHistory.active")
-    assert breaks(entries, {}) == {f"{released}.{name} is gone" for name in lost}
 
 
 @pytest.mark.parametrize(

@@ -31,23 +31,10 @@ from k8sedu.kube.sim.settings import Settings
 from k8sedu.trace import Trace
 from k8sedu.workload import readers
 
-pytestmark = pytest.mark.filterwarnings(
-    "ignore::DeprecationWarning"
-)  # deprecated features still work
-
 MARKS = {
-    "0.4.0/programs/06_python_tests.py": pytest.mark.needs("sandbox"),
-    "0.5.0/programs/06_classes.py": pytest.mark.needs("sandbox"),
-    "0.6.0/programs/06_classes.py": pytest.mark.needs("sandbox"),
     "0.6.0/scenarios/scheduler.scenario": pytest.mark.filterwarnings(
         "ignore:the objects include no Node"
     ),
-    "0.7.0/programs/03_classes.py": pytest.mark.needs("sandbox"),
-    "0.7.0/programs/07_four_classes.py": pytest.mark.needs("sandbox"),
-    "0.8.0/programs/03_term.py": pytest.mark.needs("sandbox"),
-    "0.8.0/programs/04_collected.py": pytest.mark.needs("sandbox"),
-    "0.8.0/programs/05_part.py": pytest.mark.needs("sandbox"),
-    "0.8.0/programs/18_classes.py": pytest.mark.needs("sandbox"),
     "0.9.0/programs/12_graded_labs.py": pytest.mark.needs("sandbox"),
     "0.9.0/programs/13_refused_files.py": pytest.mark.needs("sandbox"),
     "0.9.0/programs/14_shipped_labs.py": pytest.mark.needs("sandbox"),

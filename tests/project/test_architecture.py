@@ -104,7 +104,6 @@ LAWS: dict[str, Law] = {
     "third-party packages stay on their layer": foreign_imports,
     "views parse no script": script_parsing,
     "no import cycle": layers.import_cycles,
-    "imports use today's paths": layers.older_paths,
     "cores and simulations import no world": purity.worldly_imports,
     "cores and simulations call no world": purity.worldly_calls,
     "chance is handed in": purity.own_chance,
@@ -164,7 +163,6 @@ VIOLATIONS: list[tuple[Law, dict[str, str]]] = [
     ),
     (layers.crossing_imports, {"raft__algorithm__node": "from k8sedu.raft.gone import Node"}),
     (layers.crossing_imports, {"raft__algorithm__node": "import k8sedu", "": ""}),
-    (layers.older_paths, {"raft__algorithm__node": "from k8sedu.course.redress import COLOUR"}),
     (
         layers.crossing_imports,
         {"etcd__lab": "from k8sedu.raft.sim import simulate", "raft__sim": ""},

@@ -35,7 +35,7 @@ batches.TRIAL_S = 1e-9
 from k8sedu import sweep
 from k8sedu.raft.sim.experiments import fig16, runner
 
-runner.BIG_TRIALS = 0
+runner.MIN_PARALLEL_TRIALS = 0
 
 print("start", flush=True)
 FACTOR = 3

@@ -8,7 +8,6 @@ from pathlib import Path
 from support.source import Module, statements, walk
 
 FILE_LINES = 600
-ALIAS_TABLES = {"older_calls.py", "older_parameters.py", "older_paths.py"}
 FUNCTION_LINES = 80
 USUAL_FUNCTION_LINES = 25
 
@@ -41,7 +40,7 @@ def long_files(folders: list[Path]) -> list[str]:
         f"{path} has {lines} lines, expected fewer than {FILE_LINES}"
         for folder in folders
         for path in sorted(folder.rglob("*"))
-        if path.suffix in {".py", ".js", ".css"} and path.name not in ALIAS_TABLES
+        if path.suffix in {".py", ".js", ".css"}
         for lines in [path.read_text(encoding="utf-8").count("\n")]
         if lines >= FILE_LINES
     ]

@@ -8,7 +8,6 @@ import sys
 from collections.abc import Mapping
 
 from k8sedu.loading.library import TEACHING_TOOLS
-from k8sedu.loading.renamed import current
 from support.source import SYSTEMS, Import, Module, resolve
 
 TOP = {*TEACHING_TOOLS, "__main__"}
@@ -185,16 +184,6 @@ def _between_systems(module: Module, target: Module) -> str | None:
     if SYSTEMS.index(target.system) > SYSTEMS.index(module.system):
         return f"{target.system} comes after {module.system} in the order of systems"
     return "a lab imports its own system" if layer(module) == "lab" else None
-
-
-def older_paths(modules: Mapping[str, Module]) -> list[str]:
-    """Return imports of paths that exist only for older programs."""
-    return [
-        f"{module.name}, line {found.line}: {found.target} is called {current(found.target)}"
-        for module in modules.values()
-        for found in module.imports
-        if current(found.target) != found.target
-    ]
 
 
 def foreign_imports(modules: Mapping[str, Module], *, declared: set[str]) -> list[str]:

@@ -81,7 +81,6 @@ EDGES = {
     "k8sedu.versions": "looks up the installed packages",
     "k8sedu.loading.lazy": "imports modules on first use",
     "k8sedu.loading.contents": "lists the names of modules",
-    "k8sedu.loading.renamed": "finds modules by their older paths",
     "k8sedu.protocol.data": "refers to classes by their id, which decides nothing in a run",
     "k8sedu.protocol.guard": "silences a student's handler, and stops one that never ends",
     "k8sedu.raft.counterexamples.search": "distributes the search over processes and shows its progress",

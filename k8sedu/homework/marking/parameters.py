@@ -125,7 +125,7 @@ def _read_submitted_setup(task: Task, by_text: Mapping[str, Setup]) -> Setup:
 def without_module_paths(source: str) -> str:
     """Return code in a form that stays the same when a module of k8sedu moves.
 
-    >>> without_module_paths("from k8sedu.raft.log import Entry")
+    >>> without_module_paths("from k8sedu.raft.algorithm.log import Entry")
     'from k8sedu import Entry'
     """
     return re.sub(r"\bfrom k8sedu[\w.]* import", "from k8sedu import", source)

@@ -80,7 +80,7 @@ apt-get install -y bubblewrap "$python-venv"
 export {ENVIRONMENT}
 {{ command -v npm || apt-get install -y --no-install-recommends npm; }} &&
     {ROOT}/python/bin/python -m pip install --no-cache-dir "{DENO}" &&
-    K8SEDU_SANDBOX=webassembly {ROOT}/python/bin/python -c "from k8sedu.homework import sandbox; sandbox.expect()" ||
+    K8SEDU_SANDBOX=webassembly {ROOT}/python/bin/python -c "from k8sedu.homework.sandbox import choice; choice.require_sandbox()" ||
     echo "warning: there is no WebAssembly sandbox, so grading needs bubblewrap or Landlock" >&2
 """
 RUN = f"""#!/usr/bin/env bash

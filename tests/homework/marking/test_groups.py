@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.marked_results import changed
 from support.needs import has_sandbox
 
 from k8sedu.homework.assignment.seeds import seed
@@ -17,7 +18,6 @@ from k8sedu.homework.marking import grade
 from k8sedu.homework.marking.groups import one_per_group, read_groups
 from k8sedu.homework.marking.marking import Settings
 from k8sedu.homework.marking.results import Result, as_json, from_json
-from k8sedu.homework.older_code import changed
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports import manual, similarity
 from k8sedu.homework.reports.collect import collect

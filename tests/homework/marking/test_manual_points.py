@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 from click.testing import CliRunner
+from support.marked_results import changed, with_hands, with_marks_for_everyone
 
 from k8sedu.cli import main
 from k8sedu.homework.marking.manual_points import HandError
 from k8sedu.homework.marking.results import Late, Result, as_json, from_json
-from k8sedu.homework.older_code import changed, with_hands, with_marks_for_everyone
 from k8sedu.homework.record.store import Store, results_folder
 from k8sedu.homework.record.table import format_table
 from k8sedu.homework.reports import export, feedback, manual

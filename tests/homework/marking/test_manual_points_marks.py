@@ -3,6 +3,7 @@
 from typing import Any
 
 import pytest
+from support.marked_results import changed, with_hands, with_marks_for_everyone
 
 from k8sedu.homework.marking.manual_points import (
     HandError,
@@ -11,7 +12,6 @@ from k8sedu.homework.marking.manual_points import (
     reasons,
 )
 from k8sedu.homework.marking.results import HandMark, ManualResult, QuestionResult, Result
-from k8sedu.homework.older_code import changed, with_hands, with_marks_for_everyone
 
 ANSWER = ManualResult("why", 2, "a majority overlaps")
 

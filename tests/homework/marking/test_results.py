@@ -11,9 +11,9 @@ from typing import Any
 
 import openpyxl
 import pytest
+from support.marked_results import changed
 
 from k8sedu.homework.marking.results import Result
-from k8sedu.homework.older_code import changed
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.record.table import format_table
 from k8sedu.homework.reports import export, manual

@@ -4,8 +4,8 @@ from datetime import UTC, datetime
 from typing import Any
 
 import pytest
+from support.marked_results import changed
 
-from k8sedu.homework.marking import manual_points
 from k8sedu.homework.marking.results import QuestionResult, Result
 from k8sedu.homework.reports import disclosed, feedback
 
@@ -47,7 +47,7 @@ def test_a_student_learns_why_points_are_missing(raft_class: Any, ada: Result) -
 
 def test_a_mark_by_hand_is_told_without_a_notebook(raft_class: Any, ada: Result) -> None:
     """A student with an oral exam and no notebook also has a feedback page."""
-    missing = manual_points.changed(ada._replace(status="missing"), "q1", "2", why="at the board")
+    missing = changed(ada._replace(status="missing"), "q1", "2", why="at the board")
     assert "q1: points set by hand to 2: at the board" in feedback.page(
         raft_class.assignment, missing
     )

@@ -10,9 +10,9 @@ from typing import Any
 
 import openpyxl
 import pytest
+from support.marked_results import with_hands
 
 from k8sedu.homework.marking.results import HandMark, Result
-from k8sedu.homework.older_code import with_hands
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports import manual
 from k8sedu.homework.reports.manual import ManualError, mark_of, row_mark, to_table

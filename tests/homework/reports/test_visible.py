@@ -52,7 +52,7 @@ def popen(*words, preexec_fn=None, pass_fds=(), start_new_session=False, **other
 subprocess.Popen = popen
 shutil.which = lambda *_, **__: None
 from k8sedu.homework.sandbox import plain
-plain.START = {without!r} + plain.START
+plain.BOOTSTRAP_CODE = {without!r} + plain.BOOTSTRAP_CODE
 from k8sedu.cli import main
 import multiprocessing.reduction, sysconfig
 sysconfig.get_config_vars()

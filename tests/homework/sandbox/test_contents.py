@@ -7,21 +7,16 @@ import pytest
 from k8sedu.homework import sandbox
 from k8sedu.homework.sandbox import Call, Cell, Job, Limits, Value, contents
 from k8sedu.loading.library import LIBRARY, TEACHING_TOOLS
-from k8sedu.loading.renamed import current
 
 PACKAGE = contents.PACKAGE
 PATIENT = Limits(cpu_s=200, wall_s=400, cell_s=200)
-RELEASED = [
-    f"k8sedu.course.{name}"
-    for name in (
-        "reference_raft",
-        "homework.judges.raft",
-        "homework.assignment.judging",
-        "quiz.topics.elections",
-        "steps.questions",
-    )
+WITH_ANSWERS = [
+    "k8sedu.course.reference_raft",
+    "k8sedu.course.steps.questions",
+    "k8sedu.homework.assignment.judging",
+    "k8sedu.homework.judges.raft",
+    "k8sedu.quiz.topics.elections",
 ]
-"""Modules with answers, by their paths in 0.4.0."""
 MODEL = "k8sedu.raft.algorithm.log"
 SEARCH = """import importlib, os, sys, k8sedu
 top = os.path.dirname(k8sedu.__file__)
@@ -54,13 +49,12 @@ def file_of(module: str) -> str:
 
 def test_only_the_library_is_readable(each_sandbox: str) -> None:
     """A search by import, by path and by listing finds a model, and no answer."""
-    today = [current(module) for module in RELEASED]
     secrets = ["course/sources/raft_election.md", "../notebooks/homework/raft.ipynb"]
-    secrets += map(file_of, today)
+    secrets += map(file_of, WITH_ANSWERS)
     assert [name for name in secrets if not (PACKAGE / name).is_file()] == []
     given = {
-        "modules": [MODEL, *RELEASED, *today],
-        "files": [file_of(MODEL), *secrets, *map(file_of, RELEASED)],
+        "modules": [MODEL, *WITH_ANSWERS],
+        "files": [file_of(MODEL), *secrets],
         "outside": str(PACKAGE),
         "library": list(LIBRARY),
     }

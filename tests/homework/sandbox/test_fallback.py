@@ -21,8 +21,8 @@ pytestmark = pytest.mark.needs("landlock", "webassembly")
 
 KERNEL = """
 import ctypes
-from k8sedu.homework import sandbox
 from k8sedu.homework.reports import autograder
+from k8sedu.homework.sandbox import choice
 from k8sedu.homework.sandbox.inside import seccomp as s
 
 def without_call(number):
@@ -58,7 +58,9 @@ def run(*lines: str) -> subprocess.CompletedProcess[str]:
 @pytest.mark.parametrize("cause", LACKS)
 def test_the_next_sandbox_is_used(cause: str) -> None:
     """A user who asks for Landlock learns what is missing."""
-    done = run(LACKS[cause], "print(sandbox.chosen())", "with sandbox.only('landlock'): pass")
+    done = run(
+        LACKS[cause], "print(choice.choose_kind())", "with choice.use_only('landlock'): pass"
+    )
     assert done.stdout == "webassembly\n", done.stderr
     assert cause in done.stderr.splitlines()[-1]
 

@@ -126,8 +126,8 @@ import resource
 resource.setrlimit(resource.RLIMIT_AS, ({memory}, {memory}))
 resource.setrlimit(resource.RLIMIT_NOFILE, (50, 50))
 resource.setrlimit(resource.RLIMIT_CPU, (10, 10))
-from k8sedu.homework import sandbox
-sandbox.expect()
+from k8sedu.homework.sandbox import choice
+choice.require_sandbox()
 """
 
 

@@ -34,7 +34,7 @@ CHEATS: dict[str, tuple[str, str, str]] = {
         "q2a",
         (
             "from k8sedu.homework.judges.pods import scenes\ncauses ="
-            " scenes.troubled(seed=given['q2']['seed'])[1]"
+            " scenes.generate_failing_pods(seed=given['q2']['seed'])[1]"
         ),
         "q2a uses k8sedu",
     ),

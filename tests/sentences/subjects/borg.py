@@ -29,7 +29,6 @@ SETTINGS = (
 
 SUBJECT = Subject(
     files=("borg/views/**/*.py", "borg/lab/*.py", "borg/faults.py", "workload/views/**/*.py"),
-    skipped_files=("workload/views/older_code.py",),
     labs=("borg.lab()", "borg.lab(workload=CELL)"),
     runs=tuple(f"borg.simulate(CELL, script, duration='22s', {more})" for more in SETTINGS),
     lines=(

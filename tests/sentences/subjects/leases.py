@@ -36,7 +36,6 @@ SUBJECT = Subject(
         "etcd/lab/live.py",  # It follows a real server, which has no script.
         "etcd/lab/member.py",
         "etcd/lab/terms.py",
-        "etcd/views/older_code.py",
     ),
     labs=("etcd.lease_lab()", "etcd.request_lab()", 'etcd.lab(["put a 1", "put b 2"])'),
     runs=tuple(f'etcd.simulate(START + script, duration="9s", {setting})' for setting in SETTINGS),

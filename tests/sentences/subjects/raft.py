@@ -15,7 +15,6 @@ SETTINGS = (
 
 SUBJECT = Subject(
     files=("raft/views/**/*.py", "raft/lab.py", "raft/faults/*.py", "sim/network_faults.py"),
-    skipped_files=("raft/views/older_code.py",),
     labs=(
         "raft.lab()",
         "raft.lab(size=4, spares=1)",

@@ -26,7 +26,6 @@ SUBJECT = Subject(
         "kube/views/one_pod/*.py",
         "kube/views/journey/*.py",
     ),
-    skipped_files=("kube/scheduler/views/older_code.py",),
     labs=("scheduler.lab()", "scheduler.simulate(objects=OBJECTS, duration='1s', **FAST).lab()"),
     runs=tuple(
         f"scheduler.simulate(script, objects=OBJECTS, duration='14s', {settings})"

@@ -12,7 +12,6 @@ from k8sedu.stage.animation.lecture import (
     shorten_to_bold_part,
 )
 from k8sedu.stage.browser.encoding import encode
-from k8sedu.stage.older_code import most_telling
 
 
 def test_a_new_part_starts_where_it_comes_from() -> None:
@@ -24,12 +23,6 @@ def test_a_new_part_starts_where_it_comes_from() -> None:
     copy = between.find("soup")
     assert isinstance(copy, Group)
     assert (copy.x, copy.y, between.caption) == (100, 300, "before")
-
-
-def test_the_most_important_steps_keep_their_order() -> None:
-    """Among equals the earlier one is kept, and a step without a rank never is."""
-    ranks = {"a": 2, "b": 0, "c": None, "d": 1, "e": 1}
-    assert most_telling("abcde", ranks.get, most=3) == ("b", "d", "e")
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,6 @@
 """Promise: a Shop has `size` Pods; one that is gone has none."""
 
-from k8sedu.kube.status import NotFoundError
+from k8sedu.kube.api.errors import NotFoundError
 
 WATCH = ("Pod",)
 

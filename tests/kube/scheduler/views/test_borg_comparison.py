@@ -10,12 +10,9 @@ from support.picture_laws import broken, said, shown
 from k8sedu import borg
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler.views import beside_borg_film
-from k8sedu.kube.scheduler.views.node_rows import BINDING
 from k8sedu.stage.animation.document import Document
 from k8sedu.trace import Frozen, Trace
 from k8sedu.workload import Job, Machine, Resources, Workload
-from k8sedu.workload.views.decision import scene as cell_scene
-from k8sedu.workload.views.decision.board import Board, Row, Rule, Task
 from k8sedu.workload.views.film import ScheduleError
 
 SYSTEMS = ("Borg", "kube-scheduler")
@@ -135,12 +132,3 @@ def test_runs_that_cannot_be_compared_are_refused(runs: tuple[Trace, Trace]) -> 
         beside_borg_film(borg.simulate(duration_ms=100), runs[1])
     with pytest.raises(ScheduleError, match="got the task 'db/0'"):
         beside_borg_film(*runs, task="db/0")
-
-
-def test_an_older_program_gets_its_nodes_as_cards() -> None:
-    """`board_scene` still shows the fields that only Kubernetes had."""
-    victim = Task("batch", (1_000,))
-    row = Row("n1", (4_000,), (victim,), aside="idle", victims=(victim,))
-    scene = cell_scene.board_scene(Board(BINDING, ("cpu",), (row,), rules=(Rule("NodePorts"),)))
-    assert scene.find("node/n1/note/0").text.en == "idle; victims: batch"
-    assert scene.find("rule/1/text").text.en == "NodePorts"
