@@ -147,7 +147,7 @@ def test_a_named_file_grades_everyone() -> None:
 @pytest.mark.parametrize("options", [(), ("--assignment", str(OLD))])
 def test_a_moved_import_needs_no_note(options: tuple[str, ...]) -> None:
     """This holds for a published edition, and for an instructor's own notebook."""
-    publish(NEW, CORRECTED, ("k8sedu.homework", "k8sedu.course.homework"))
+    publish(NEW, CORRECTED, ("homework import", "homework.assignment.checking import"))
     submit("chen", NEW)
     if options:
         publish(NEW, CORRECTED)
