@@ -100,7 +100,7 @@ class Laboratory(ScriptLab):
     examples = ("isolate leader", "crash follower", "request x=1", "partition n1 n2", "heal")
     future_us = 1_000 * FUTURE_MS
     changed_parts = CHANGED_PARTS
-    older_actions = OLDER_ACTIONS
+    kinds_of_actions = OLDER_ACTIONS
 
     def __init__(self, trace: Trace, *, title: Words | None = None) -> None:
         """Open the lab on a run.

@@ -433,7 +433,6 @@ class Trace:
         choice = {name: options.pop(name) for name in ("parts", "hide") if name in options}
         lab: Explorer = find_view(self, view, "lab").call(self, **options)
         lab.is_private |= self.is_private
-        lab.reopen = lambda: self.lab(view, **options, **choice)
         resolve_name("k8sedu.stage.widgets.run_recipes:note_call")(
             lab, self, view, options | choice
         )

@@ -2,9 +2,6 @@
 
 Every action adds a line to the script; see `k8sedu.stage.widgets.script_lab`. `controls` has the
 menus and sliders.
-
-With the defaults of 0.7.0, the lab opens on `small_cell` and times its actions as that release did,
-so that saved sessions give the same runs.
 """
 
 from collections.abc import Sequence
@@ -25,14 +22,11 @@ from k8sedu.borg.views.cell_board import CellBoards
 from k8sedu.borg.views.consequences import find_line_consequence, find_next_placement, find_rest
 from k8sedu.borg.views.decisions import Decision
 from k8sedu.borg.views.live.film import LiveFilm, count_shown_steps
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.language import Words
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import FORMS, quote
 from k8sedu.stage.animation.document import Control, Document
-from k8sedu.stage.widgets.explore import Event, opens, records_call
-from k8sedu.stage.widgets.history import History
+from k8sedu.stage.widgets.explore import Event, opens
 from k8sedu.stage.widgets.later_parts import hides_at_first
 from k8sedu.stage.widgets.running_lab import LabActionError
 from k8sedu.stage.widgets.script_lab import ScriptLab
@@ -81,24 +75,7 @@ class Laboratory(ScriptLab):
         self.draft = Draft.of(plan.template) if plan.template else Draft()
         """The job that the controls describe, and that "Submit" will add."""
         self._opening = plan
-        self._is_as_released = not get_defaults().has(Correction.RUNNING_LABS)
-        trace = plan.run()
-        has_new_start = plan == Plan.small()
-        if has_new_start:
-            opens_us = max(step.time_us for step in trace if step.kind in {"place", "refuse"})
-        super().__init__(trace, opens_us=opens_us)
-        self.has_new_start = has_new_start
-
-    @records_call
-    def start_as_before(self) -> None:
-        """Replace the run by the generated one, on which release 0.3.0 opened."""
-        plan = Plan.new()
-        plan = plan._replace(settings=plan.settings.evolve(protect_prod=False))
-        self.draft = Draft()
-        self._opening = plan
-        self._is_as_released = True
-        self.history = History(self.begin_run(plan.run()), lambda run: run.live)
-        self.show(replace(self.build_film(), start=0))
+        super().__init__(plan.run(), opens_us=opens_us)
 
     @property
     def plan(self) -> Plan:
@@ -187,34 +164,19 @@ class Laboratory(ScriptLab):
 
     def read_lines(self, text: str, now_us: int) -> Sequence[Fault]:
         """Parse lines. Those without a time run just after the moment on screen."""
-        unit_us = ROUND_US
-        if self._is_as_released:
-            unit_us = 1_000 if text.startswith(("submit", "scorer")) else 1
-        return super().read_lines(text, (now_us // unit_us + 1) * unit_us)
+        return super().read_lines(text, (now_us // ROUND_US + 1) * ROUND_US)
 
     def add_lines(self, faults: Sequence[Fault], now_us: int) -> Document:
         """Fork the run with an action, and return the film that plays to its consequence."""
-        if not self._is_as_released:
-            film = super().add_lines(faults, now_us)
-            if not self._skips_decisions(faults):
-                return film
-            rest = find_rest(self._live.moments, cast("int", film.until))
-            return replace(film, start=rest, until=rest)
-        # In 0.7.0, a second action at the same moment replaced the first.
-        run = self.history.done
-        end_us = max(
-            run.end_us, now_us - now_us % 1_000 + self.future_us, *(fault.at_us for fault in faults)
-        )
-        self._change_run(
-            run.add_lines(faults, at_us=now_us, end_us=end_us, keeps=self.outlasts_action), faults
-        )
-        return replace(
-            self.build_film(), plays=True, until=self.find_consequence(faults, now_us + 1)
-        )
+        film = super().add_lines(faults, now_us)
+        if not self._skips_decisions(faults):
+            return film
+        rest = find_rest(self._live.moments, cast("int", film.until))
+        return replace(film, start=rest, until=rest)
 
     def _skips_decisions(self, faults: Sequence[Fault]) -> bool:
         """A lab that lends resources answers a new job with the usage. The decisions lie before."""
-        # A program acts at the playhead, so moving that would change the runs of older programs.
+        # A program acts at the playhead, so moving that would change the time of its next action.
         is_free_to_move = self.is_watched or self.puzzle is not None
         return is_free_to_move and self.trace.parameters.reclamation and faults[0].kind == "submit"
 
@@ -230,7 +192,7 @@ class Laboratory(ScriptLab):
         action = event.action or event.control
         match action:
             case "submit":
-                return self._write_submission(event.time_us)
+                return self._write_submission()
             case "kill_master":
                 return "crash master"
             case "kill_scheduler":
@@ -250,19 +212,12 @@ class Laboratory(ScriptLab):
                 return f"cancel {controls.name_owner(self.trace, name.rpartition('/')[0])}"
         return f"{action} {name}"
 
-    def _write_submission(self, now_us: int | None = None) -> str:
+    def _write_submission(self) -> str:
         """Return the line that submits the draft under a name that is still free."""
         taken_names = set(self.trace.parameters.jobs)
-        if self._is_as_released and now_us is not None:
-            lines = (line for line in self.trace.script if line.kind == "submit")
-            taken_names -= {
-                line.arguments.job
-                for line in lines
-                if line.time_us > now_us and not self.outlasts_action(line)
-            }
         jobs = (self.draft.make_job(number, self._opening.template) for number in count(1))
         job = next(job for job in jobs if job.name not in taken_names)
-        if not self._is_as_released and self._opening.template is None:
+        if self._opening.template is None:
             job = job._replace(usage=job.request)
         return write_job(job)
 
@@ -305,11 +260,7 @@ def lab(*, language: str | None = None, **plan: Any) -> Laboratory:
     """
     if plan:
         return Laboratory(Plan.new(**plan), language=language)
-    if not get_defaults().has(Correction.RUNNING_LABS):
-        return Laboratory(Plan.small(), language=language)
-    laboratory = Laboratory(shop_cell.plan_shop(), language=language, opens_us=shop_cell.OPENS_US)
-    laboratory.has_new_start = True
-    return laboratory
+    return Laboratory(shop_cell.plan_shop(), language=language, opens_us=shop_cell.OPENS_US)
 
 
 @takes("language", "job")

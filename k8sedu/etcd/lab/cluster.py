@@ -46,7 +46,10 @@ class ClusterLab(ScriptLab):
     future_us = FUTURE_US
     extension_us = 4_000_000
     steps_per_second = 20
-    older_actions: Mapping[str, str] = {"isolate": "partition", **dict.fromkeys(VERBS, "request")}
+    kinds_of_actions: Mapping[str, str] = {
+        "isolate": "partition",
+        **dict.fromkeys(VERBS, "request"),
+    }
     default_title: Words
     draws_members = False
     """Whether the view has its own buttons for the members."""

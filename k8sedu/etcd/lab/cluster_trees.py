@@ -4,11 +4,10 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from k8sedu.etcd.commands import words_of
 from k8sedu.etcd.lab.cluster import ClusterLab
-from k8sedu.etcd.lab.trees import tree_lab
 from k8sedu.etcd.sim.replay import Replay
 from k8sedu.etcd.sim.store_run import build_replay, replay_requests
 from k8sedu.etcd.views.trees.film import TITLE, Story
@@ -17,7 +16,6 @@ from k8sedu.sim.faults import Fault
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand
 from k8sedu.stage.animation.splice import splice_films
 from k8sedu.stage.widgets.explore import Event
-from k8sedu.stage.widgets.successor_lab import SuccessorLab
 from k8sedu.trace import Trace
 
 TICK_US = 1_000_000
@@ -54,25 +52,16 @@ class LiveFilm(NamedTuple):
         return LiveFilm(self.replay, story, times_us, document)
 
 
-class TreeLaboratory(ClusterLab, SuccessorLab):
-    """The trees of a cluster that keeps running. `trace` is the current run.
-
-    Releases up to 0.7.0 opened the lab of a single store here, and their programs still reach it.
-    """
+class TreeLaboratory(ClusterLab):
+    """The trees of a cluster that keeps running. `trace` is the current run."""
 
     view = "trees"
     stored_name = "Laboratory"
     steps_per_second = 12
     default_title = TITLE
-    older_attributes = ("lines", "run", "sizes", "picks", "revision")
-    older_events = (
-        *("command", "do", "clear", "scene", "order", "page_records"),
-        *("verb", "key", "value", "revision"),
-    )
 
     def __init__(self, trace: Trace) -> None:
         """Open the lab at the end of a run."""
-        self.open_older = partial(tree_lab, trace)
         super().__init__(trace)
 
     def draw_view(self, trace: Trace) -> LiveFilm:
@@ -87,14 +76,6 @@ class TreeLaboratory(ClusterLab, SuccessorLab):
         assert isinstance(film, LiveFilm)
         key = film.story.moments[bisect_right(film.times_us, event.time_us) - 1].key
         return [self._make_command(words_of("get", key, "at", event.value), event.time_us)]
-
-    def resume(self, actions: list[list[Any]]) -> None:
-        """Repeat the actions of an earlier session, in the lab for which they were stored."""
-        is_older = any(Event(*action).control in self.older_events for action in actions)
-        if is_older and self._hand_over():
-            self.resume(actions)  # this is now the method of the other lab
-        else:
-            super().resume(actions)
 
 
 def _retime_film(film: Document, times_us: list[int], from_us: int, end_us: int) -> Document:

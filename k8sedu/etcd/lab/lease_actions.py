@@ -295,17 +295,12 @@ ACTIONS: dict[str, Callable[[LeaseAction], list[Fault]]] = {
 CRASH_CONSEQUENCES = ("lease_revoke", "lessor_promoted")
 """The kinds of steps that show the consequence of a member's crash."""
 CONSEQUENCES = {
-    **dict.fromkeys(
-        ("stop_leader", "stop_member", "crash_leader", "crash", MOVE), CRASH_CONSEQUENCES
-    ),
-    **dict.fromkeys(("kill_client", "stop_renewing", "leave"), ("lease_revoke",)),
-    **dict.fromkeys(("revoke_lease", "revoke"), ("lease_revoke", "request_failed")),
-    **dict.fromkeys(("attach_key", "detach_key", "attach"), ("put", "request_failed")),
-    **dict.fromkeys(
-        ("restart_members", "restart_all", "restart"), ("lessor_promoted", "keep_alive")
-    ),
-    **dict.fromkeys(("restart_client", "start_renewing", "keep", "grant_lease"), ("keep_alive",)),
-    "grant": ("lease_grant", "request_failed"),
+    **dict.fromkeys(("stop_leader", "stop_member", "crash", MOVE), CRASH_CONSEQUENCES),
+    **dict.fromkeys(("kill_client", "stop_renewing"), ("lease_revoke",)),
+    "revoke_lease": ("lease_revoke", "request_failed"),
+    **dict.fromkeys(("attach_key", "detach_key"), ("put", "request_failed")),
+    **dict.fromkeys(("restart_members", "restart"), ("lessor_promoted", "keep_alive")),
+    **dict.fromkeys(("restart_client", "start_renewing", "grant_lease"), ("keep_alive",)),
 }
 """Action → the kinds of steps that show its consequence, the most important first."""
 

@@ -3,17 +3,14 @@
 This module contains only labels and client commands; the laboratory implements the actions.
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from typing import Any
 
-from k8sedu.etcd.commands import words_of
 from k8sedu.etcd.lab.menus import CRASH_LEADER, RESTART_MEMBERS
 from k8sedu.language import Words, say
 from k8sedu.stage.animation.document import Button, Choice, Control, Slider
 
 CLIENTS = ("c1", "c2")
-KEYS = ("/nodes/a", "/nodes/a/ip", "/nodes/b", "/svc/web", "/locks/cron")
-LEASES = (7, 8, 9)
 
 TWO_CLIENTS = (
     'at 500 request "grant 1 10" to c1',
@@ -107,13 +104,3 @@ def controls(picks: Mapping[str, Any]) -> tuple[Control, ...]:
         Button("revoke_lease", Words("Revoke the lease", "撤销租约")),
         scene_choice,
     )
-
-
-COMMANDS: dict[str, Callable[[str, dict[str, Any]], str]] = {
-    "grant": lambda lease, picks: words_of("grant", lease, picks["ttl_s"]),
-    "attach": lambda lease, picks: words_of("put", picks["key"], "up", "lease", lease),
-    "keep": lambda lease, _: words_of("keep", lease),
-    "leave": lambda lease, _: words_of("leave", lease),
-    "revoke": lambda lease, _: words_of("revoke", lease),
-}
-"""Action → the single command that it sends. Stored sessions still contain these actions."""

@@ -29,10 +29,7 @@ from k8sedu.etcd.lab.lease_actions import (
 )
 from k8sedu.etcd.lab.lease_plans import (
     CLIENTS,
-    COMMANDS,
     EXAMPLE,
-    KEYS,
-    LEASES,
     SCENES,
     controls,
 )
@@ -51,7 +48,7 @@ from k8sedu.stage.widgets.history import History, describe_replaced_actions
 from k8sedu.stage.widgets.lab_runs import key_of
 from k8sedu.stage.widgets.later_parts import hides_at_first
 from k8sedu.stage.widgets.running_lab import EXTEND
-from k8sedu.stage.widgets.script_lab import LONGER, PROMPT
+from k8sedu.stage.widgets.script_lab import PROMPT
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.view_options import takes
 
@@ -59,10 +56,10 @@ FUTURE_MS = 8_000
 """Minimum time that the run continues after an action."""
 ELECTION = "at 200 timeout n1"
 TITLE = Words("Lease lab", "租约实验")
-PICKS = ("client", "lease", "key", "ttl_s")
+PICKS = ("client", "ttl_s")
 """The controls that only choose what the buttons act on."""
 KINDS_OF_ACTIONS = {
-    **ClusterLab.older_actions,
+    **ClusterLab.kinds_of_actions,
     **dict.fromkeys(("kill_client", "stop_member"), "crash"),
     **dict.fromkeys(("restart_client", "restart_members"), "restart"),
     **dict.fromkeys(("attach_key", "detach_key", "start_renewing", "stop_renewing"), "request"),
@@ -87,7 +84,7 @@ class LeaseLaboratory(ClusterLab):
     default_title = TITLE
     min_slowdown = 0.6
     extension_us = 6_000_000
-    older_actions = KINDS_OF_ACTIONS
+    kinds_of_actions = KINDS_OF_ACTIONS
     client_parts = "clients keys keepalives"
     refusal = LaboratoryError
 
@@ -99,15 +96,12 @@ class LeaseLaboratory(ClusterLab):
         clients = tuple(RERUNS.parameters_of(trace).client_names)
         self._position: tuple[int, int] | None = None
         """The current step and the exact time, which can be later than the start of that step."""
-        self.has_new_start = is_example
         self._example_end_us = trace.duration_us if is_example else None
         """The end of the opening example, as long as a script can still replace it."""
         self.picks: dict[str, Any] = {
             "clients": clients,
             "client": (clients or CLIENTS)[0],
-            "lease": str(LEASES[0]),
             "ttl_s": 5,
-            "key": KEYS[0],
             "scene": scene,
         }
         super().__init__(trace, opens_us=_find_start_us(trace) if scene == "own" else None)
@@ -220,37 +214,19 @@ class LeaseLaboratory(ClusterLab):
             return self._open_scene(str(event.value))
         if action.startswith(MOVE):
             return self._drag_crash(action, float(str(event.value)))
-        if action == "grant" and self._example_end_us is not None:
-            self._position = self.step, event.time_us
-            self._leave_example()
-            event = event._replace(time_us=self.now_us)
         film = super().handle_event(event)
         if action in ACTIONS or action == PROMPT:
             self._example_end_us = None
         if film and action in CONSEQUENCES:
             return replace(film, until=consequence(film, action, event.time_us))
-        return replace(film, plays=True) if film and action == LONGER else film
+        return film
 
     def make_faults(self, event: Event) -> Sequence[Fault]:
         """Return the lines that a menu item or a control stands for."""
         action = event.action or event.control or ""
-        now_ms = event.time_us / 1000
         name = self.name_thing(event.shape or "").removeprefix("lease/")
         if action in ACTIONS:
             return ACTIONS[action](self._read_action(event.time_us, name))
-        # Only the programs and stored sessions of earlier releases have the next four cases.
-        if action in COMMANDS:
-            lease = name or self.picks["lease"]
-            client = self.picks["client"]
-            if action == "leave":
-                client = _find_renewing_client(self.trace, lease, now_ms) or client
-            return [self._make_request(COMMANDS[action](lease, self.picks), client, now_ms)]
-        if action == "crash_leader":
-            return [make.crash(leader_at(self.trace, now_ms), at_ms=now_ms)]
-        if action == "restart_all":
-            return [make.restart(node, at_ms=now_ms) for node in stopped_at(self.trace, now_ms)]
-        if event.control in ("crash", "restart"):
-            event = event._replace(shape=f"client/{self.picks['client']}")
         return super().make_faults(event)
 
     def add_lines(self, faults: Sequence[Fault], now_us: int) -> Document:
@@ -269,7 +245,7 @@ class LeaseLaboratory(ClusterLab):
                 is_client = fault.names("etcd")[0] in now.frame["clients"]
                 future_us = horizon_us("kill_client" if is_client else "crash", now)
             elif fault.arguments.get("data", "").startswith("leave "):
-                future_us = horizon_us("leave", now)
+                future_us = horizon_us("stop_renewing", now)
             ends_us.append(fault.at_us + future_us)
         return max(ends_us)
 
@@ -316,11 +292,6 @@ class LeaseLaboratory(ClusterLab):
         """Repeat a call at its exact time."""
         self._position = self.film.step_at(event.time_us), event.time_us
         return super()._replay_call(event)
-
-    @records_call
-    def start_as_before(self) -> None:
-        """Replace the opening example by the empty cluster, on which release 0.3.0 opened."""
-        self._leave_example()
 
     def _leave_example(self) -> None:
         """Replace the opening example by an empty cluster, and repeat the calls so far there. A
@@ -479,15 +450,6 @@ def stopped_at(trace: Trace, now_ms: float) -> tuple[str, ...]:
     frame = trace.at_ms(now_ms).frame or Frozen(nodes=Frozen(), clients=Frozen())
     participants = (*frame["nodes"].items(), *frame["clients"].items())
     return tuple(name for name, state in participants if state["status"] == "stopped")
-
-
-def _find_renewing_client(trace: Trace, lease: str, now_ms: float) -> str:
-    """Return the client that keeps a lease alive at a given time, if any."""
-    frame = trace.at_ms(now_ms).frame or Frozen(clients=Frozen())
-    for name, client in frame["clients"].items():
-        if any(str(lease_id) == lease for lease_id, *_ in client["leases"]):
-            return str(name)
-    return ""
 
 
 def _find_start_us(trace: Trace) -> int:

@@ -20,7 +20,6 @@ from k8sedu.stage.widgets.explore import Event, opens, records_call
 from k8sedu.stage.widgets.history import UNDO
 from k8sedu.stage.widgets.later_parts import hides_at_first
 from k8sedu.stage.widgets.running_lab import LabActionError
-from k8sedu.stage.widgets.script_lab import LONGER
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
@@ -136,11 +135,6 @@ class TermLaboratory(ClusterLab):
         now_us = min(event.time_us, self.trace.duration_us)
         if event.control == UNDO.id and not event.is_playing:
             return self._undo_last_action(now_us)
-        if event.control == LONGER:
-            if now_us + self.future_us > self.trace.duration_us:
-                self.history.change(self.history.done.extend_to(now_us + self.future_us))
-            film = self.build_film()
-            return replace(film, plays=True, until=film.step_at(now_us + DEFAULT_PLAY_US))
         return super().handle_event(event._replace(time_us=now_us))
 
     def make_faults(self, event: Event) -> Sequence[Fault]:
@@ -174,7 +168,7 @@ class TermLaboratory(ClusterLab):
             names = ", ".join(frame["nodes"])
             raise TermLabError(f"unknown member {name!r}, expected one of {names}.")
         offered = [item.name for item in self.menus[Participant.read(frame, name).menu]]
-        if self.older_actions.get(action, action) not in offered:
+        if self.kinds_of_actions.get(action, action) not in offered:
             raise TermLabError(f"cannot {action} {name} now, because that would change nothing.")
         if action == "isolate" and len(frame["nodes"]) == 1:
             raise TermLabError(f"cannot isolate {name}, because it is the only member.")

@@ -75,7 +75,7 @@ class AnswerLab:
         design = self._load_answer(ANSWER_CELLS.read(cell, variable))
         # Actions that are not in the answer yet are stored beside the notebook, as in any lab. They
         # continue this very answer, and must not be repeated on top of another one.
-        self.widget.opened = self.widget.reopen = None
+        self.widget.opened = None
         identity = repr((question.start.script, question.start.seed, str(design)))
         self.widget.stored_name = f"answer {sha256(identity.encode()).hexdigest()[:12]}"
         self.widget.listeners.append(self._show_card)

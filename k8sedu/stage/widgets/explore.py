@@ -20,14 +20,13 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
-from functools import partial, wraps
+from functools import wraps
 from hashlib import sha256
 from pathlib import Path
 from typing import Any, Concatenate, Self, Unpack
 
 import traitlets
 
-from k8sedu.defaults import list_fallbacks, use_defaults
 from k8sedu.errors import K8sEduError, warn_user
 from k8sedu.host.files import write_whole
 from k8sedu.host.running_notebook import cell_id
@@ -84,18 +83,14 @@ class Explorer(Player):
     """The arguments that only choose a picture. Stored actions outlast a change of them."""
     live = traitlets.Bool(default_value=True).tag(sync=True)
     stored_name = ""
-    """The earlier name of the class, under which a lab without a recipe has stored its actions."""
-    has_new_start = False
-    """Whether release 0.3.0 opened this lab on another run; see `start_as_before`."""
+    """The name under which a lab without a recipe stores its actions; by default, its class."""
     is_watched = False
     """Whether the current action comes from a browser, which reports where its playhead stops."""
     _waits_us: int | None = None
     """The time at which the film is cut off while a question is open; see `wait_at`."""
     _chosen_parts: tuple[Parts, frozenset[str]] | None = None
-    reopen: "Callable[[], Explorer] | None" = None  # noqa: UP037 (traitlets reads it at once)
-    """Repeats the call that has opened the lab."""
     opening_call: Recipe | None = None
-    """That call as a value. Unlike in `opened`, its arguments can be runs; see `run_recipes`."""
+    """The call that has opened the lab. Unlike in `opened`, its arguments can be runs."""
     is_resuming = False
     """Whether actions from an earlier session are currently being repeated. During this time, only
     the run matters, so a laboratory may return its old film.
@@ -119,9 +114,7 @@ class Explorer(Player):
         sessions.
         """
         self._is_story = is_story
-        lab_names = vars(self).keys() - vars(traitlets.HasTraits()).keys()
         super().__init__(replace(document, plays=True) if is_story else document)
-        self._widget_names = vars(self).keys() - lab_names | CONNECTIONS
         if is_story:
             self.step = len(document.frames) - 1
         self._beginning = self._capture_beginning()
@@ -276,11 +269,6 @@ class Explorer(Player):
         finally:
             self._is_acting = was_acting
 
-    def start_as_before(self) -> None:
-        """Replace the opening run by that of release 0.3.0, to which its stored actions belong. A
-        lab with `has_new_start` has its own version of this method, marked with `records_call`.
-        """
-
     def _replay_call(self, event: Event) -> Document | None:
         """Repeat a recorded call of a method marked with `records_call`. The method shows its own
         film.
@@ -367,8 +355,8 @@ class Explorer(Player):
                 film = self.film
                 event = event._replace(time_us=film.last_us, step=len(film.frames) - 1)
             if event.control == UNDO.id and self.card and self._would_undo_preparation():
-                # A task's setup must not be undone. Marking the event, instead of checking during a
-                # replay, keeps the undos that earlier releases have stored working.
+                # A task's setup must not be undone. The event is marked, because a replay happens
+                # before the task is set.
                 event = event._replace(action=IGNORED)
             self.is_watched = True
             try:
@@ -412,46 +400,13 @@ class Explorer(Player):
         """Show the laboratory. The first time, repeat the actions of an earlier session."""
         if self._session is None and (cell := cell_id()):
             self._session = Session(f"{cell} {self._session_signature()}", Path.cwd())
-            actions = self._session.recall()
-            if actions and self.has_new_start and self._session.is_from_before():
-                actions = [list(START_AS_BEFORE), *actions]
-            self.resume(actions)
-            is_other_run = self.kept and not self._has_stored_run(self._session)
-            if is_other_run and not self._resume_as_released(self._session, actions):
+            self.resume(self._session.recall())
+            if self.kept and not self._has_stored_run(self._session):
                 sys.stderr.write(f"{OTHER_RUN.in_()}\n")
         super()._ipython_display_()
 
     def _has_stored_run(self, session: Session) -> bool:
         return self._is_repeatable() and not session.had_other_run(self.run_digest)
-
-    def _resume_as_released(self, session: Session, actions: list[list[Any]]) -> bool:
-        """Switch to earlier defaults if they give the stored run. Return whether any do."""
-        if self.reopen is None:
-            return False
-        for defaults in list_fallbacks():
-            with use_defaults(defaults.version), suppress(K8sEduError):
-                released = self.reopen()
-                for event in self.events[len(released.events) : self._beginning.events]:
-                    released.act(event)
-                released.resume(actions)
-                if released._has_stored_run(session):
-                    self._become(released)
-                    return True
-                released.close()
-        return False
-
-    def _become(self, other: Explorer) -> None:
-        """Take over the class and the state of another lab, but remain the same widget."""
-        film = replace(other.film, start=min(other.step, len(other.film.frames) - 1), plays=False)
-        self.kept = other.kept
-        self._chosen_parts = None
-        other.close()
-        self.__dict__.update(
-            {name: vars(other)[name] for name in vars(other).keys() - other._widget_names}
-        )
-        self.__class__ = type(other)
-        other.__dict__ = self.__dict__  # the state contains methods that are bound to `other`
-        self.show(film)
 
     def _capture_beginning(self) -> Beginning:
         state = copy_state({name: vars(self)[name] for name in self._own_attribute_names})
@@ -491,8 +446,6 @@ class Explorer(Player):
 
 
 DIGESTED_STEPS = 1_000
-CONNECTIONS = frozenset({"listeners", "_session", "_sent", "_edition", "_repr_mimebundle_"})
-"""The attributes that tie a lab to its notebook, apart from those that every new widget has."""
 AFRESH = "afresh"
 """The id of the button that discards the actions from an earlier session."""
 OTHER_RUN = Words(
@@ -507,8 +460,6 @@ RECORDED_CALL = "told"
 """The `action` of an event that records a call from Python. The event's `shape` is the name of the
 method, and its `value` contains the arguments as JSON.
 """
-START_AS_BEFORE = Event(0, 0, RECORDED_CALL, "start_as_before", value="[[], {}]")
-"""The event that goes before the actions in a session or an address of release 0.3.0."""
 
 
 def records_call[Opened: Explorer, **P, Result](
@@ -580,7 +531,6 @@ def opens[**P, Opened: Explorer](
                 key: kwargs.pop(key) for key in sorted({"parts", "hide"} & {*kwargs})
             }
             laboratory = function(*args, **kwargs)
-            laboratory.reopen = partial(open_lab, *args, **kwargs, **part_options)
             positional = tuple(map(plain, args))
             keywords = {key: plain(value) for key, value in kwargs.items()}
             laboratory.opening_call = Recipe(name, positional, keywords | part_options)

@@ -6,8 +6,6 @@ A lab that is given a script, objects or parts shows those, so only the bare cal
 from collections.abc import Callable
 from functools import wraps
 
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.stage.widgets.script_lab import ScriptLab
 
 EXAMPLE_ARGUMENTS = frozenset({"language", "seed", "size"})
@@ -24,7 +22,7 @@ def hides_at_first[**P, Lab: ScriptLab](
         def open_lab(*args: P.args, **kwargs: P.kwargs) -> Lab:
             lab = function(*args, **kwargs)
             is_example = not args and kwargs.keys() <= EXAMPLE_ARGUMENTS
-            if is_example and get_defaults().has(Correction.LATER_PARTS):
+            if is_example:
                 lab.defer_parts(parts)
             return lab
 

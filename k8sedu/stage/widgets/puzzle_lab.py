@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import replace
-from functools import lru_cache, partial
+from functools import lru_cache
 from operator import methodcaller
 from typing import Any, NamedTuple
 
@@ -392,6 +392,5 @@ def open_puzzle(puzzle: Puzzle, **options: Any) -> PuzzleLab:
         raise PuzzleError(
             f"the lab {puzzle.view!r} has no script, expected a lab that keeps running"
         )
-    lab.reopen = partial(open_puzzle, puzzle, **options)
     lab.pose(puzzle, options)
     return lab

@@ -46,7 +46,7 @@ PROMPT = "script"
 EXAMPLES = "examples"
 """The browser's request for lines that the reader could type now."""
 LONGER = "longer"
-"""The button with which releases up to 0.7.0 continued a run."""
+"""The control with which a program continues a run. The reader's run continues by itself."""
 MAX_FUTURES = 15
 """How far a typed line may lie beyond the end of the run, in multiples of `future_us`."""
 STARTS_OVER = Words(
@@ -70,8 +70,8 @@ class ScriptLab(PuzzleLab):
     """A kind of line → the parts of the picture that it reveals; by default, all of them."""
     defers_parts = False
     """Whether the lab has hidden some parts by itself, and not at a program's request."""
-    older_actions: Mapping[str, str] = Frozen()
-    """The name of a menu item in an earlier release → its kind of line."""
+    kinds_of_actions: Mapping[str, str] = Frozen()
+    """An action → the kind of line that it adds, if that has another name."""
     occasional: tuple[str, ...] = (LONGER,)
     check_typed_lines: Callable[[Sequence[Fault]], object] | None = None
     """Refuses lines before they are simulated, by raising a K8sEduError. After a refusal, the
@@ -125,7 +125,8 @@ class ScriptLab(PuzzleLab):
         """Return the lines that a menu item or a control stands for."""
         action = event.action or event.control or ""
         name = self.name_thing(event.shape) if event.shape else ""
-        return self.read_lines(f"{self.older_actions.get(action, action)} {name}", event.time_us)
+        kind = self.kinds_of_actions.get(action, action)
+        return self.read_lines(f"{kind} {name}", event.time_us)
 
     def read_lines(self, text: str, now_us: int) -> Sequence[Fault]:
         """Parse lines. Those without a time run now."""
@@ -222,7 +223,7 @@ class ScriptLab(PuzzleLab):
 
     def list_task_controls(self) -> dict[str, str]:
         """Return the ids of `Explorer.list_task_controls`, and one for each kind of line."""
-        kinds = {**{kind.name: kind.name for kind in self.kinds}, **self.older_actions}
+        kinds = {**{kind.name: kind.name for kind in self.kinds}, **self.kinds_of_actions}
         return super().list_task_controls() | {
             MENU + name: MENU + kind for name, kind in kinds.items()
         }
@@ -288,7 +289,7 @@ class ScriptLab(PuzzleLab):
         notice = notice or self._describe_futile_line(at_us)
         film = self.build_film()
         until = self.find_consequence(faults, at_us)
-        # A program acts at the playhead, so moving that would change the runs of older programs.
+        # A program acts at the playhead, so moving that would change the time of its next action.
         if self.is_watched:
             until = min([until, *map(film.step_at, self._list_earlier_ends_us(at_us))])
         return replace(film, plays=True, until=until, notice=notice)
@@ -437,7 +438,7 @@ class ScriptLab(PuzzleLab):
             return  # it repeats a call from Python, such as `wait`, and is not a menu item
         limits = TaskLimits.of(self.card)
         if event.shape and event.action:
-            limits.check_lines([self.older_actions.get(event.action, event.action)])
+            limits.check_lines([self.kinds_of_actions.get(event.action, event.action)])
         elif event.control not in (None, PROMPT, REMOVE, EXTEND, UNDO.id):
             limits.check_control(str(event.control))
 

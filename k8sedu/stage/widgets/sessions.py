@@ -74,13 +74,6 @@ class Session:
         except OSError:
             return False
 
-    def is_from_before(self) -> bool:
-        """Return whether release 0.3.0 stored the actions, which recorded nothing about the run."""
-        try:
-            return self.key not in self._read_section("runs")
-        except OSError:
-            return False
-
     def _read_section(self, name: str) -> dict[str, Any]:
         """Return one part of the file, which has an entry for each laboratory."""
         entries = read_progress(self._file, FORMAT).get(name)

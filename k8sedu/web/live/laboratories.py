@@ -14,16 +14,14 @@ they have a task or are on a slide. The notebook's own code opens those.
 import base64
 import json
 from collections.abc import Callable
-from contextlib import suppress
 from functools import cache
 from importlib import import_module
 from typing import Any, cast
 
-from k8sedu.defaults import NEWEST_FIRST, get_defaults, use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import language
-from k8sedu.stage.widgets.explore import START_AS_BEFORE, Event, Explorer, Recipe
+from k8sedu.stage.widgets.explore import Event, Explorer, Recipe
 from k8sedu.stage.widgets.run_recipes import FROM_RUN, unpack_argument
 from k8sedu.trace import Trace
 from k8sedu.web.live.cells import run
@@ -79,26 +77,7 @@ def open_from_recipe(recipe: str, task_setup: TaskSetup | None = None) -> Explor
     Raises:
         RecipeError: the table has no laboratory with this name.
     """
-    laboratory = _replay_recipe(recipe, task_setup)
-    if _has_run_of(laboratory, recipe):
-        return laboratory
-    # A recipe does not say with which default releases it was written.
-    for defaults in [other for other in NEWEST_FIRST if other != get_defaults()]:
-        with use_defaults(defaults.version), suppress(K8sEduError):
-            released = _replay_recipe(recipe, task_setup)
-            if _has_run_of(released, recipe):
-                return released
-    return laboratory
-
-
-def _has_run_of(laboratory: Explorer, recipe: str) -> bool:
-    """Recipes of release 0.3.0 have no digest, so only a failed event shows another run."""
-    events, *digest = json.loads(recipe)[_EVENTS_INDEX:]
-    return len(laboratory.events) >= len(events) and digest in ([], [laboratory.run_digest])
-
-
-def _replay_recipe(recipe: str, task_setup: TaskSetup | None) -> Explorer:
-    name, positional, keywords, page_language, events, *digest = json.loads(recipe)
+    name, positional, keywords, page_language, events, *_ = json.loads(recipe)
     if name not in (*LABORATORIES, FROM_RUN) and not (task_setup and name == FROM_LESSON):
         raise RecipeError(
             f"a page cannot open {name!r}, expected one of {', '.join(LABORATORIES[:2])}, …"
@@ -108,11 +87,14 @@ def _replay_recipe(recipe: str, task_setup: TaskSetup | None) -> Explorer:
         laboratory = _open_from_lesson(task_setup)
     else:
         laboratory = _call_lab(Recipe(name, tuple(positional), keywords))
-    if events and not digest and laboratory.has_new_start:  # an address of release 0.3.0
-        laboratory.act(START_AS_BEFORE)
     for event in events:
         laboratory.act(Event(*event))
     return laboratory
+
+
+def _has_run_of(laboratory: Explorer, recipe: str) -> bool:
+    events, *digest = json.loads(recipe)[_EVENTS_INDEX:]
+    return len(laboratory.events) >= len(events) and digest in ([], [laboratory.run_digest])
 
 
 def _call_lab(call: Recipe) -> Explorer:

@@ -1,15 +1,7 @@
 """Opens the lab for Services on a default run."""
 
-from functools import partial
-from typing import cast
-
-from k8sedu.corrections import Correction
-from k8sedu.defaults import get_defaults
 from k8sedu.kube.proxy.faults import SYSTEM
-from k8sedu.kube.proxy.lab.older import laboratory as older
-from k8sedu.kube.proxy.lab.older.lab_state import LabError
 from k8sedu.kube.proxy.lab.run_lab import RunLaboratory
-from k8sedu.kube.proxy.sim import ProxyRunError
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS
 from k8sedu.loading.suggestions import suggests_keywords
@@ -52,20 +44,12 @@ def lab(
         language: "en" or "zh".
 
     Raises:
-        PlanError, LabError: a line or a setting is not valid.
+        PlanError, ProxyRunError: a line or a setting is not valid.
     """
-    open_older = partial(older.lab, pods=pods, mode=mode, seed=seed, language=language)
-    if not get_defaults().has(Correction.RUNNING_LABS) and not script:
-        return cast("RunLaboratory", open_older())
     faults = read_script(script)
     duration_ms = covering_ms(faults, least_ms=MARGIN_MS, margin_ms=MARGIN_MS)
     settings = Frozen(
         SETTINGS, pods=pods, mode=mode, seed=read_seed("seed", seed), duration_ms=duration_ms
     )
-    try:
-        trace = RERUNS.run_scenario(Scenario(SYSTEM, settings, faults))
-    except ProxyRunError as error:
-        raise LabError(str(error)) from None  # which programs of earlier releases catch
-    laboratory = RunLaboratory(trace, language=language, is_story=False)
-    laboratory.open_older = None if script else open_older
-    return laboratory
+    trace = RERUNS.run_scenario(Scenario(SYSTEM, settings, faults))
+    return RunLaboratory(trace, language=language, is_story=False)

@@ -30,8 +30,8 @@ from k8sedu.stage.animation.document import Control, Document
 from k8sedu.stage.widgets.explore import Event
 from k8sedu.stage.widgets.on_screen import shown_part
 from k8sedu.stage.widgets.running_lab import AT_LIMIT, LabActionError
+from k8sedu.stage.widgets.script_lab import ScriptLab
 from k8sedu.stage.widgets.script_listing import write_program
-from k8sedu.stage.widgets.successor_lab import SuccessorLab
 from k8sedu.trace import LineRecord, Trace
 from k8sedu.trace.view_options import takes
 
@@ -48,7 +48,7 @@ CHANGED_PARTS = {
 
 
 @takes("node", "language", unlisted=["is_story"])
-class RunLaboratory(SuccessorLab):
+class RunLaboratory(ScriptLab):
     """A running Service. `trace` is the current run, and `node` chooses whose rules are drawn."""
 
     package = "service"
@@ -60,8 +60,6 @@ class RunLaboratory(SuccessorLab):
     min_slowdown: float = SLOWDOWN
     is_steady = True
     changed_parts = CHANGED_PARTS
-    older_attributes = ("state", "bench", "chapters")
-    older_events = ("probe", "open", "one", "many", "tell")
 
     def __init__(
         self,
@@ -179,15 +177,6 @@ class RunLaboratory(SuccessorLab):
             changes = (step for step in steps if step.kind not in ("request", REPORT, "end"))
             last_us = max((step.time_us for step in changes), default=now_us)
         return self.history.done.live.document.step_at(last_us + AFTERMATH_US)
-
-    def act(self, event: Event) -> None:
-        """Handle an event. A program that names a Pod's address in the older lab gets that lab."""
-        target = (event.shape or "").rpartition("/")[2]
-        is_unknown = ":" in target and address_of(target) not in map_addresses_to_pods(self.trace)
-        if is_unknown and not (self.is_watched or self._actions) and self._hand_over():
-            self.act(event._replace(time_us=self.now_us, step=self.step))
-        else:
-            super().act(event)
 
     def handle_event(self, event: Event) -> Document | None:
         """Carry out an event, and return the new film."""

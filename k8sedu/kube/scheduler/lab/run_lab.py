@@ -34,9 +34,8 @@ from k8sedu.stage.scenes.parts import ALL
 from k8sedu.stage.widgets.explore import Event
 from k8sedu.stage.widgets.lab_runs import key_of, list_keys
 from k8sedu.stage.widgets.running_lab import EXTEND, LabActionError
-from k8sedu.stage.widgets.script_lab import PROMPT
+from k8sedu.stage.widgets.script_lab import PROMPT, ScriptLab
 from k8sedu.stage.widgets.script_listing import build_menu
-from k8sedu.stage.widgets.successor_lab import SuccessorLab
 from k8sedu.trace import Frozen, LineRecord, Trace
 from k8sedu.trace.view_options import takes
 
@@ -47,7 +46,7 @@ DECISION_PARTS = "nodes, request, filter, placement, title"
 
 
 @takes("language", unlisted=["pod", "profiles"])
-class RunLab(SuccessorLab):
+class RunLab(ScriptLab):
     """A cluster that you change while it runs. `trace` is the current run.
 
     >>> from k8sedu.kube.scheduler import lab
@@ -71,8 +70,6 @@ class RunLab(SuccessorLab):
     changed_parts = Frozen(
         {kind.name: f"{DECISION_PARTS}, scores, queue, status" for kind in FAULTS}
     )
-    older_attributes = ("state", "bench", "explanation", "preemption", "chapters")
-    older_events = ("NoSchedule", "PreferNoSchedule", "empty", "remove", "evict")
 
     def __init__(
         self,

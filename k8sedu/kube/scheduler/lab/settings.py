@@ -1,18 +1,37 @@
 """The controls that start the run over: the profile, the release, and how fast failover is."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from k8sedu.kube.scheduler.config.profiles import Profile
+from k8sedu.kube.scheduler.config.profiles import (
+    Profile,
+    default_profile,
+    most_allocated,
+    requested_to_capacity_ratio,
+)
 from k8sedu.kube.scheduler.lab.controls import check_option
-from k8sedu.kube.scheduler.lab.older.lab_state import PROFILES
-from k8sedu.kube.scheduler.lab.older.laboratory import PROFILE_LABELS, RELEASES
 from k8sedu.kube.scheduler.releases import minor
 from k8sedu.kube.scheduler.sim.settings import Settings
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Choice, Control, Toggle
 
 SETTINGS = frozenset({"profile", "release", "fast_failover"})
+PROFILES: Mapping[str, Callable[[str], Profile]] = {
+    "least": default_profile,
+    "most": most_allocated,
+    "ratio": lambda release: requested_to_capacity_ratio(
+        ((0, 0), (70, 10), (100, 0)), release=release
+    ),
+}
+"""Name → a function that returns the profile for a release. The third profile's points are
+(utilization in percent, score), so it prefers nodes that are 70 % full.
+"""
+PROFILE_LABELS = {
+    "least": Words("default: prefer emptier nodes", "默认：偏向更空的节点"),
+    "most": Words("MostAllocated: prefer fuller nodes", "MostAllocated：偏向更满的节点"),
+    "ratio": Words("RequestedToCapacityRatio: 70 % full", "RequestedToCapacityRatio：偏向 70% 满"),
+}
+RELEASES = ("1.24", "1.30", "1.33", "1.34", "1.35")
 FAST_FAILOVER = {
     "heartbeat_ms": 2_000,
     "monitor_ms": 1_000,
