@@ -87,14 +87,6 @@ def chosen(change: str = "", probe: str = PROBE) -> dict[str, str]:
     return {"q3": CHOSEN.format(change=change, probe=probe)}
 
 
-STUCK = {
-    1: "a version that is never ready",
-    2: "a full quota",
-    14: "full nodes",
-    4: "a pause",
-    0: "labels that nobody selects",
-}
-"""Seed → what is in the way, in the editions up to 0.8.0."""
 UNSEEN = "all rules, on other inputs"
 ALL_OF_2A: dict[str, float] = {
     "the rollout continues within the rules": 4,

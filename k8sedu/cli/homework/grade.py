@@ -283,7 +283,6 @@ def _read_download(
         "notebook_cells",
         "inputs",
         "editions",
-        "older_asserts",
     )
     late_rule = choose_late_rule(store.facts, options, class_list)
     policy = Policy(
@@ -478,13 +477,6 @@ def _load_assignment(
     assignment, correction = apply_corrections(
         assignment, Path(source or path), store.folder, owners
     )
-    assignment = editions.apply_assert_semantics(assignment, store, notebooks)
-    options["older_asserts"] = assignment.has_older_asserts
-    if assignment.has_older_asserts:
-        note(
-            "this class began with k8sedu 0.4.0 or earlier, so assert still compares as check"
-            " does: a set or a tuple can equal a list"
-        )
     if ignored:
         click.echo(f"note: {ignored} is not used; to use it, add --assignment {ignored}", err=True)
     is_first = not source and not store.assignment

@@ -31,7 +31,7 @@ from k8sedu.homework.assignment import (
 )
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.checking import IndirectCall
-from k8sedu.homework.assignment.direct_calls import direct_names
+from k8sedu.homework.assignment.direct_calls import direct_names, write_asserts_as_checks
 from k8sedu.homework.assignment.judging import AnswerError, plain
 from k8sedu.homework.assignment.limits import faults_of_limits
 from k8sedu.homework.assignment.notebook import (
@@ -134,17 +134,6 @@ class Assignment(NamedTuple):
     def is_live(self) -> bool:
         """Return True if a test does more with the student's names than make direct calls."""
         return any(test.live and not test.live.direct for test in self.splits.values())
-
-    @property
-    def has_older_asserts(self) -> bool:
-        """Return True if `assert f(3) == 4` compares as `check` does (`with_older_asserts`)."""
-        return any(test.live and test.live.has_older_asserts for test in self.splits.values())
-
-    def with_older_asserts(self) -> Assignment:
-        """Return the assignment for a class that began with k8sedu 0.4.0 or earlier."""
-        if not any(test.is_strict for test in self.splits.values()):
-            return self
-        return self._replace(splits=_split_tests(self.notebook, older_asserts=True))
 
     @property
     def is_seeded(self) -> bool:
@@ -365,8 +354,8 @@ def assemble(notebook: Notebook) -> Assignment:
         suffix = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
         raise AssignmentError(f"{notebook.name}: {problems[0]}{suffix}")
     grouped = from_nbgrader.group_into_questions(notebook)
-    # Grouping changes the edition and the names of the questions. Stored results refer to these,
-    # so it is skipped for the kind of assignment that 0.4.0 could already grade.
+    # Grouping changes the edition and the names of the questions. Stored results refer to both, and
+    # those of an assignment with only direct calls are stored without grouping.
     if grouped is not notebook and not has_only_direct_calls(notebook):
         notebook = grouped
     return Assignment(
@@ -403,27 +392,33 @@ def _find_invalid_tests(notebook: Notebook) -> dict[str, str]:
     return problems
 
 
-def _split_tests(notebook: Notebook, *, older_asserts: bool = False) -> dict[str, Split]:
-    tests = _split_tests_cached(notebook.cells, older_asserts=older_asserts)
+def _split_tests(notebook: Notebook) -> dict[str, Split]:
+    tests = _split_tests_cached(notebook.cells)
     return {test.name: test._replace(notebook=notebook) for test in tests}
 
 
 @lru_cache(maxsize=64)  # a command reads the same assignment several times
-def _split_tests_cached(cells: tuple[Cell, ...], *, older_asserts: bool) -> tuple[Split, ...]:
+def _split_tests_cached(cells: tuple[Cell, ...]) -> tuple[Split, ...]:
     lines = (line for cell in prepared_cells(cells) for line in statements(cell.source))
     locked_names = frozenset[str]().union(*(line.binds for line in lines))
-    return tuple(split_cells(cells, locked_names, older_asserts=older_asserts))
+    return tuple(split_cells(cells, locked_names))
 
 
 def has_only_direct_calls(notebook: Notebook) -> bool:
-    """Return True if every test compares direct calls with data from its own or locked cells. Up
-    to 0.4.0, `assert` compared as `check` does in exactly these assignments.
+    """Return True if every test compares direct calls with data from its own or locked cells,
+    either with `check` or with `assert`.
     """
-    tests = _split_tests(notebook, older_asserts=True)
+    answers = {name: test.answers for name, test in _split_tests(notebook).items()}
+    cells = tuple(
+        cell._replace(source=write_asserts_as_checks(cell.source, answers[cell.grade_id]))
+        if cell.is_test
+        else cell
+        for cell in notebook.cells
+    )
+    tests = {test.name: test._replace(notebook=notebook) for test in _split_tests_cached(cells)}
     live_tests = [test.live for test in tests.values() if test.live]
     if notebook.homework.get("imported") or not all(
-        live.has_older_asserts or direct_names(parse_without_magics(live.source))
-        for live in live_tests
+        direct_names(parse_without_magics(live.source)) for live in live_tests
     ):
         return False
     # Apart from the names that it calls, a test may use only its own and the instructor's.

@@ -15,8 +15,9 @@ from types import FunctionType
 from typing import Any
 
 from k8sedu.homework.assignment.checking import Answer, CheckError
-from k8sedu.homework.assignment.rewriting import CHECK, is_check
+from k8sedu.homework.assignment.rewriting import is_check
 from k8sedu.homework.assignment.sent_values import is_data
+from k8sedu.homework.assignment.statements import parse_without_magics
 
 
 def direct_names(tree: ast.Module) -> frozenset[str]:
@@ -66,8 +67,25 @@ def direct_call(call: Any, answers: Collection[str], names: Mapping[str, Any]) -
     return answer if type(answer) in (Answer, _DataAnswer) else None
 
 
-class AssertsAsChecks(ast.NodeTransformer):
-    """Turns `assert f(3) == 4` into a check, which is how releases up to 0.4.0 compared it."""
+def write_asserts_as_checks(source: str, answers: Collection[str]) -> str:
+    """Return a test with checks for its assertions if all of them are direct calls of the answers,
+    and otherwise unchanged. This form only classifies the test; grading runs the assertions.
+
+    >>> print(write_asserts_as_checks("assert 6 == double(3)", ["double"]))
+    from k8sedu.homework import check
+    check('6 == double(3)', double(3), 6)
+    """
+    tree = parse_without_magics(source)
+    if not answers or any(map(is_check, ast.walk(tree))):
+        return source
+    tree = _AssertsAsChecks(answers).visit(tree)
+    if not direct_names(tree).issuperset(answers):
+        return source
+    return f"from k8sedu.homework import check\n{ast.unparse(tree)}"
+
+
+class _AssertsAsChecks(ast.NodeTransformer):
+    """Turns `assert f(3) == 4` into a check."""
 
     def __init__(self, answers: Collection[str]) -> None:
         self._answers = answers
@@ -80,6 +98,5 @@ class AssertsAsChecks(ast.NodeTransformer):
                 sides = [left, right] if is_left else [right, left]
                 label = ast.Constant(ast.unparse(node.test))
                 hint = [ast.keyword("hint", node.msg)] if node.msg else []
-                check = ast.Call(ast.Name(CHECK, ast.Load()), [label, *sides], hint)
-                return ast.fix_missing_locations(ast.copy_location(ast.Expr(check), node))
+                return ast.Expr(ast.Call(ast.Name("check"), [label, *sides], hint))
         return node

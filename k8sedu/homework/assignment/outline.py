@@ -23,12 +23,11 @@ from k8sedu.homework.assignment.checking import (
     Answer,
     Claim,
     IndirectCall,
-    check,
     intercepting_checks,
 )
 from k8sedu.homework.assignment.direct_calls import direct_call
 from k8sedu.homework.assignment.judging import Judge
-from k8sedu.homework.assignment.rewriting import CHECK, COMPARED, IDENTICAL
+from k8sedu.homework.assignment.rewriting import COMPARED, IDENTICAL
 from k8sedu.homework.assignment.scopes import LiveTest
 from k8sedu.homework.sandbox.inside.shared_containers import is_changeable
 from k8sedu.language import Words
@@ -101,7 +100,7 @@ def outline(
             for index, claim in enumerate(claims.values()):
                 claim.call.test = f"{name} {index}"
             hidden = tuple(key not in visible_claims for key in claims)
-            return tuple(claims.values()), hidden, earned, live.has_older_asserts
+            return tuple(claims.values()), hidden, earned, False
     parts = []
     for index, is_hidden in enumerate(live.parts):
         label = LABELS[is_hidden].in_().format(name)
@@ -168,7 +167,6 @@ def _record_checks(
     """Run a test without making its calls, and return its checks and its calls of `earned`."""
     disabled = dict.fromkeys(("__forget__", "__seeded__", COMPARED, "eval", "exec"), Unknown())
     tools = {
-        CHECK: check,
         IDENTICAL: lambda left, right, expects_same: (left is right) == expects_same,
     }
     names = copy_mutable_values(namespace) | {

@@ -16,8 +16,6 @@ RESULT = "__result__"
 """The name that receives the value of a cell's last line."""
 COMPARED = "__compared__"
 """The name of the function that remembers the two sides of an assertion."""
-CHECK = "__check__"
-"""The name of `check` in a notebook that does not import it."""
 IDENTICAL = "__identical__"
 """The name of the function that replaces `is`."""
 
@@ -41,7 +39,7 @@ def visible_tree(source: str) -> ast.Module:
 
 def is_check(node: ast.AST) -> bool:
     """Return True for `check(label, call, …)` and `homework.check(label, call, …)`."""
-    return isinstance(node, ast.Call) and name_of(node) in ("check", CHECK) and len(node.args) > 1
+    return isinstance(node, ast.Call) and name_of(node) == "check" and len(node.args) > 1
 
 
 def rewrite_test(

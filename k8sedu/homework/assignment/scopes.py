@@ -22,7 +22,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import CodeType
 from typing import NamedTuple
 
-from k8sedu.homework.assignment.direct_calls import AssertsAsChecks, direct_names
+from k8sedu.homework.assignment.direct_calls import direct_names
 from k8sedu.homework.assignment.notebook import HIDDEN, Cell, inside_region, visible
 from k8sedu.homework.assignment.rewriting import is_check, rewrite_test, visible_tree
 from k8sedu.homework.assignment.statements import (
@@ -118,8 +118,6 @@ class LiveTest(NamedTuple):
     """Code for listing the checks: earlier helpers, then the visible part, then the whole cell."""
     direct: frozenset[str] = frozenset()
     """The student's names, if the cell uses them only in `direct_calls`."""
-    has_older_asserts: bool = False
-    """True if its assertions have become checks."""
     imported: Mapping[str, str] = {}
     """A name in the test that only a solution imports → that import."""
     data: frozenset[str] = frozenset()
@@ -128,11 +126,8 @@ class LiveTest(NamedTuple):
     """True if it may use a string as a path or a command."""
 
 
-def analyze_tests(
-    cells: Sequence[Cell], known: frozenset[str], *, older_asserts: bool = False
-) -> Iterator[tuple[Cell, LiveTest]]:
+def analyze_tests(cells: Sequence[Cell], known: frozenset[str]) -> Iterator[tuple[Cell, LiveTest]]:
     """Yield each test of a notebook. `known` are the names that the cell `setup` provides.
-    With `older_asserts`, `assert f(3) == 4` compares as `check` does.
 
     Raises:
         SyntaxError: a test is not valid Python.
@@ -141,7 +136,7 @@ def analyze_tests(
     prepared = prepared_cells(cells)
     for cell, lines in analyzer.cells:
         if cell.is_test:
-            yield cell, analyzer.test(cell, lines, older_asserts=older_asserts)
+            yield cell, analyzer.test(cell, lines)
         elif cell not in prepared:
             for line in lines:
                 analyzer.note_import(line, cell)
@@ -301,7 +296,7 @@ class _ScopeAnalyzer:
             self._steps.append(Step(code, names, source, line.is_import))
             self._earlier_code.append(code)
 
-    def test(self, cell: Cell, lines: Sequence[Statement], *, older_asserts: bool) -> LiveTest:
+    def test(self, cell: Cell, lines: Sequence[Statement]) -> LiveTest:
         """Return a test cell, with the steps since the last one."""
         source = cell.source
         name = cell.grade_id
@@ -313,15 +308,9 @@ class _ScopeAnalyzer:
         owned = frozenset(self._student_names) - {_RANDOMNESS}
         shared = self._find_patched_names(binds)
         answers = self._find_answer_names(reads, binds)
-        # Empty unless the assertions are converted to checks.
-        converted_trees = _convert_asserts(source, answers - binds) if older_asserts else []
-        visible_part, whole = converted_trees or [
-            visible_tree(source),
-            parse_without_magics(source),
-        ]
-        has_checks = bool(
-            converted_trees or "check" in self._setup_names or IMPORTS_CHECKS.search(self._text)
-        )
+        visible_part = visible_tree(source)
+        whole = parse_without_magics(source)
+        has_checks = bool("check" in self._setup_names or IMPORTS_CHECKS.search(self._text))
         calls = dict(_find_check_calls(whole, owned | answers)) if has_checks else {}
         patched = tuple(dict.fromkeys(_find_patched_attributes(lines, self._modules)))
         student_reads = free_names & (owned | answers | self._test_names)
@@ -370,7 +359,6 @@ class _ScopeAnalyzer:
             varying=free_names & self._varying,
             drafts=(*self._earlier_code, *drafts),
             direct=direct,
-            has_older_asserts=bool(converted_trees),
             imported=imported,
             data=free_names & self._grader_variables,
             uses_system=_uses_system(source) or bool(reads & self._system_users),
@@ -437,19 +425,6 @@ class _ScopeAnalyzer:
         answered = (reads & self._answer_names) - self._test_names - self._modules.keys()
         test_variables = binds - self._student_names
         return (answered - test_variables) | (unbound - {_RANDOMNESS, "display", "get_ipython"})
-
-
-def _convert_asserts(source: str, answers: frozenset[str]) -> list[ast.Module]:
-    """Return the visible part and the whole of a test with checks for its assertions, if all of
-    them are direct calls.
-    """
-    visible_part = visible_tree(source)
-    whole = parse_without_magics(source)
-    if any(map(is_check, ast.walk(whole))):
-        return []
-    visible_part = AssertsAsChecks(answers).visit(visible_part)
-    whole = AssertsAsChecks(answers).visit(whole)
-    return [visible_part, whole] if answers and direct_names(whole) >= answers else []
 
 
 def _uses_system(source: str) -> bool:

@@ -28,7 +28,6 @@ from k8sedu.errors import K8sEduError
 from k8sedu.host.operating_system import BINARY
 from k8sedu.language import plural
 
-SECRET_FILE = "course.secret"
 BYTES_MIN = 16
 
 

@@ -21,7 +21,7 @@ def shorten_check(source: str, *, with_earns: bool) -> str:
 
     Args:
         source: the cell without its hidden checks.
-        with_earns: whether students have `check(earns=…)`, which is new in 0.9.0.
+        with_earns: whether the points become an argument of `check`, instead of a second call.
     """
     match = CHECK_AND_POINTS.fullmatch(source.strip())
     if match is None:

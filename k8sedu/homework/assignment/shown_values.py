@@ -62,10 +62,6 @@ def format_in_full(value: Any) -> str:
         return f"a {type(value).__name__}"
 
 
-as_json = format_in_full
-"""The name of `format_in_full` in earlier releases."""
-
-
 def _make_readable(value: Any) -> Any:
     """Replace all labeled values by ones that `json.dumps` shows in a familiar form."""
     if type(value) is list:

@@ -11,7 +11,7 @@ Source: PrairieLearn's grader, which also passes values between processes (its d
 import ast
 import builtins
 import warnings
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 from types import CodeType
 from typing import Any, NamedTuple
@@ -59,37 +59,18 @@ class Checks(NamedTuple):
     """The points that the test itself has given in its last line: nbgrader's partial credit."""
 
 
-def split_cells(
-    cells: Sequence[Cell], known: frozenset[str], *, older_asserts: bool = False
-) -> Iterator[Split]:
+def split_cells(cells: Sequence[Cell], known: frozenset[str]) -> Iterator[Split]:
     """Yield the tests among these cells. The arguments are those of `scopes.analyze_tests`."""
-    for cell, live in analyze_tests(cells, known, older_asserts=older_asserts):
+    for cell, live in analyze_tests(cells, known):
         hidden = tuple(region_lines(cell.source, HIDDEN))
-        is_strict = live.has_older_asserts or not live.calls
         yield Split(
             name=cell.grade_id,
             code=live.whole,
             answers=live.answers,
             hidden=hidden,
-            is_strict=is_strict,
+            is_strict=not live.calls,
             live=live,
         )
-
-
-def split(source: str, *, name: str, trusted: Collection[str]) -> Split:
-    """Split a single test cell, with a check for each assertion of a direct call.
-
-    >>> split("assert double(3) == 6", name="q1", trusted=()).answers
-    ('double',)
-
-    Raises:
-        SplitError: the test is not valid Python.
-    """
-    cells = [Cell("code", source, name, grade=True)]
-    try:
-        return next(split_cells(cells, frozenset(trusted), older_asserts=True))
-    except SyntaxError as error:
-        raise SplitError(f"{name}, line {error.lineno}: the test is not valid Python") from None
 
 
 def checks(test: Split, namespace: Mapping[str, Any]) -> Checks:

@@ -216,27 +216,6 @@ def _describe_key(key: str, value: str | None) -> Words:
     return Words(f"no key {key}", f"没有键 {key}") if value is None else Words(text, text)
 
 
-def has(key: str, *, before: Iterable[str] = (), **fields: int) -> Judge:
-    """Return a judge that checks the numbers of a key after the commands: version, create_revision,
-    mod_revision, lease.
-    """
-
-    def find_fault(story: Story) -> str:
-        stored = story.value(key)
-        if stored is None:
-            return choose_translation(f"ends without the key {key}", f"最后没有键 {key}，应当有")
-        for name, expected in fields.items():
-            actual = getattr(stored, name)
-            if actual != expected:
-                return choose_translation(
-                    f"leaves {key} with {name} {actual}, expected {expected}",
-                    f"{key} 的 {name} 最后是 {actual}，应为 {expected}",
-                )
-        return ""
-
-    return Commands(find_fault, before=before)
-
-
 def is_one(kind: str, *, before: Iterable[str] = ()) -> Judge:
     """Return a judge that checks whether the answer is a single command of this kind that the store
     accepts.
@@ -256,22 +235,6 @@ def is_one(kind: str, *, before: Iterable[str] = ()) -> Judge:
         return ""
 
     return Commands(find_fault, before=tuple(before))
-
-
-def refuses_none(*, before: Iterable[str] = ()) -> Judge:
-    """Return a judge that checks whether the store accepts all commands."""
-
-    def find_fault(story: Story) -> str:
-        refused = [step for step in story.steps if step.refusal]
-        if not refused:
-            return ""
-        line = refused[0].line
-        reason = refused[0].refusal
-        return choose_translation(
-            f"contains {line!r}, which is rejected: {reason}", f"其中 {line!r} 被拒绝：{reason}"
-        )
-
-    return Commands(find_fault, before=before)
 
 
 def learns(key: str, value: str, *, before: Iterable[str] = ()) -> Judge:

@@ -16,7 +16,7 @@ from k8sedu.homework.assignment.judging import Judge, JudgeError, any_order, cho
 from k8sedu.homework.judges import etcd, etcd_pictures
 from k8sedu.homework.judges.etcd import carry_out, compaction_commands, read_commands
 from k8sedu.homework.judges.etcd_pictures import picture
-from k8sedu.homework.judges.examiner import Arguments, Exam, PublishedExam, Rule
+from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.pictures import Illustrated
 
@@ -67,7 +67,7 @@ def _has_effect(effect: str, lines: Sequence[str]) -> bool:
     return effect in _classify_commands(lines)
 
 
-NUMBERS = PublishedExam(
+NUMBERS = Exam(
     etcd.numbers_after,
     {
         "put": Rule(
@@ -82,7 +82,8 @@ NUMBERS = PublishedExam(
         "same value": Rule(
             ("a put of the same value", "写入相同的值"),
             partial(_generate_writes, repeats=True),
-            applies=lambda lines: "same value" in _classify_commands(lines),
+            applies=partial(_has_effect, "same value"),
+            exercises=partial(_has_effect, "same value"),
         ),
         "delete": Rule(
             ("deleting a key, and creating it again", "删除一个键，再重新创建"),
@@ -93,20 +94,19 @@ NUMBERS = PublishedExam(
             ),
             weight=2,
             applies=lambda lines: set(_classify_commands(lines)) == {"put", "delete"},
+            exercises=partial(_has_effect, "delete"),
         ),
         "no key": Rule(
             ("deleting a key that does not exist", "删除不存在的键"),
             partial(_generate_writes, deletes=0.4),
             ("no change, no revision", "没有修改，就没有新修订版本"),
             weight=2,
-            applies=lambda lines: "no key" in _classify_commands(lines),
+            applies=partial(_has_effect, "no key"),
+            exercises=partial(_has_effect, "no key"),
         ),
     },
     etcd_pictures.draw_numbers,
     count=10,
-    exercises={
-        effect: partial(_has_effect, effect) for effect in ("same value", "delete", "no key")
-    },
 )
 
 
@@ -272,7 +272,7 @@ def _follows_a_put(verb: str, lines: Sequence[str]) -> bool:
     return verb in later_commands
 
 
-ALIVE = PublishedExam(
+ALIVE = Exam(
     _expect_surviving_keys,
     {
         "expiry": Rule(
@@ -295,6 +295,7 @@ ALIVE = PublishedExam(
             ),
             weight=2,
             applies=partial(_follows_a_put, "keep_alive"),
+            exercises=partial(_follows_a_put, "keep_alive"),
         ),
         "put": Rule(
             ("a put moves or detaches a key", "put 会转移或解除键的绑定"),
@@ -304,6 +305,7 @@ ALIVE = PublishedExam(
             ("only the last put of a key counts", "只有键的最后一次 put 算数"),
             weight=2,
             applies=_overwrites_a_key,
+            exercises=_overwrites_a_key,
         ),
         "revoke": Rule(
             ("revoke ends a lease at once", "revoke 立即结束租约"),
@@ -313,15 +315,11 @@ ALIVE = PublishedExam(
             ("it deletes the keys that are attached at that moment", "它删除此刻绑定在租约上的键"),
             weight=1,
             applies=partial(_follows_a_put, "revoke"),
+            exercises=partial(_follows_a_put, "revoke"),
         ),
     },
     etcd_pictures.draw_leases,
     count=24,
-    exercises={
-        "keep_alive": partial(_follows_a_put, "keep_alive"),
-        "put": _overwrites_a_key,
-        "revoke": partial(_follows_a_put, "revoke"),
-    },
 )
 
 
@@ -372,7 +370,7 @@ def _expect_remaining_revisions(changes: Sequence[Sequence[Any]], compacted: int
     return any_order(etcd.revisions_after(compaction_commands(changes, compacted), "a"))
 
 
-LEFT = PublishedExam(
+LEFT = Exam(
     _expect_remaining_revisions,
     {
         "puts": Rule(
@@ -394,10 +392,10 @@ LEFT = PublishedExam(
             ),
             weight=2,
             applies=_has_valid_deletions,
+            exercises=lambda changes, _: any(value is None for _, value in changes),
         ),
     },
     etcd_pictures.draw_compaction,
-    exercises={"deletions": lambda changes, _: any(value is None for _, value in changes)},
 )
 
 

@@ -29,7 +29,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from random import Random
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Self
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.blame import Result, Results
@@ -123,6 +123,13 @@ class Exam:
     _examiners: dict[str, Examiner] = field(default_factory=dict, init=False, repr=False)
     _cases: dict[str, Case | None] = field(default_factory=dict, init=False, repr=False)
     _exercised: dict[str, frozenset[str]] = field(default_factory=dict, init=False, repr=False)
+
+    @property
+    def revised(self) -> Self:
+        """The exam itself. The test cells of the course's notebooks use this name, and a class is
+        graded with the cells that it was given.
+        """
+        return self
 
     def checks(self, *names: str) -> list[Criterion]:
         """Return a check for each of these rules, by default for all of them.
@@ -226,29 +233,6 @@ class Exam:
                 f" are invalid, exclude them with applies= in the rule {localize_label(rule.label)!r}"
             ) from error
         return self._cases[key]
-
-
-@dataclass(frozen=True)
-class PublishedExam(Exam):
-    """An exam of the course's assignments. The editions of 0.5.0 call it directly, and must keep
-    their points: there, a rule fails for any difference in its inputs. Later ones use `revised`.
-    """
-
-    exercises: Mapping[str, Callable[..., object]] = field(default_factory=dict)
-    """The name of a rule → its `exercises` in the revised exam."""
-    corrections: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
-    """The name of a rule → its other fields that differ there."""
-
-    @cached_property
-    def revised(self) -> Exam:
-        """The exam of the current edition."""
-        rules = {
-            name: rule._replace(
-                exercises=self.exercises.get(name), **self.corrections.get(name, {})
-            )
-            for name, rule in self.rules.items()
-        }
-        return Exam(self.model, rules, self.draw, self.shrink, self.count, self.present)
 
 
 class Examiner(Judge):

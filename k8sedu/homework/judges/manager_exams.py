@@ -11,7 +11,7 @@ from typing import Any
 from k8sedu.homework.assignment.judging import Judge, any_order
 from k8sedu.homework.judges import manager_pictures as pictures
 from k8sedu.homework.judges.among import among
-from k8sedu.homework.judges.examiner import Arguments, Exam, PublishedExam, Rule
+from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
 from k8sedu.homework.judges.managers import (
     Cell,
     admitted,
@@ -68,7 +68,7 @@ def _is_cell_about(topics: Sequence[str], cell: Cell) -> bool:
     return is_whole or any(_build_topic_cell(topic, cores=cores) == (cell,) for topic in topics)
 
 
-PLACE = PublishedExam(
+PLACE = Exam(
     _build_fill_judge,
     {
         "large": Rule(
@@ -76,15 +76,17 @@ PLACE = PublishedExam(
             partial(_generate_small_cell, topic="large"),
             ("fill the machines that already run tasks", "先填已经有任务的机器"),
             weight=3,
+            exercises=partial(_is_cell_about, ["large", "units"]),  # spreading fails both cells
         ),
         "shapes": Rule(
             ("no resources are stranded", "没有资源搁浅"),
             partial(_generate_small_cell, topic="shapes"),
             ("no task can use memory without cores", "没有核的内存对谁都没用"),
             weight=3,
+            exercises=partial(_is_cell_about, ["shapes"]),
         ),
         "units": Rule(
-            ("shares, not units", "比较份额，而不是单位"),
+            ("a machine's last core is used", "机器的最后一个核也能用上"),
             partial(_generate_small_cell, topic="units"),
             (
                 "compare shares of the capacity, and do not avoid a machine for an imbalance that it"
@@ -92,6 +94,7 @@ PLACE = PublishedExam(
                 "比较占容量的份额；不要因为一台机器原本就不均衡而避开它",
             ),
             weight=3,
+            exercises=partial(_is_cell_about, ["units"]),
         ),
         "whole": Rule(
             ("the cell that you know is filled well", "已知的单元装得好"),
@@ -101,18 +104,11 @@ PLACE = PublishedExam(
                 "装得紧一些，同时让空闲的核与内存成比例",
             ),
             weight=3,
+            exercises=partial(_is_cell_about, []),
         ),
     },
     lambda yours, cell: _build_fill_judge(cell).picture(yours),
     count=1,
-    exercises={
-        "large": partial(_is_cell_about, ["large", "units"]),  # spreading fails both cells
-        "shapes": partial(_is_cell_about, ["shapes"]),
-        "units": partial(_is_cell_about, ["units"]),
-        "whole": partial(_is_cell_about, []),
-    },
-    # Adding cores to gigabytes is only one way to fail this cell.
-    corrections={"units": {"label": ("a machine's last core is used", "机器的最后一个核也能用上")}},
 )
 """Many scorers are right, so the model judges the placement and not the scores."""
 
@@ -140,35 +136,40 @@ def _is_turn_about(
     return topic == "share" and 3 * lowest >= 2 * second
 
 
-NEXT_TURN = PublishedExam(
+NEXT_TURN = Exam(
     next_turn,
     {
-        topic: Rule(label, _generate_users, hint, weight, partial(_is_turn_about, topic))
-        for topic, label, hint, weight in (
+        "share": Rule(
+            ("the lowest dominant share", "最低的主导份额"),
+            _generate_users,
             (
-                "share",
-                ("the lowest dominant share", "最低的主导份额"),
-                (
-                    "take the largest share that a user's running tasks hold",
-                    "看用户正在运行的任务占比最大的资源",
-                ),
-                4,
+                "take the largest share that a user's running tasks hold",
+                "看用户正在运行的任务占比最大的资源",
             ),
-            ("tie", ("equal shares", "份额相同"), ("the alphabet decides", "按字母顺序"), 1),
+            weight=4,
+            applies=partial(_is_turn_about, "share"),
+        ),
+        "tie": Rule(
+            ("equal shares", "份额相同"),
+            _generate_users,
+            ("the alphabet decides", "按字母顺序"),
+            applies=partial(_is_turn_about, "tie"),
+            exercises=partial(_is_turn_about, "tie"),
+        ),
+        "full": Rule(
+            ("the cluster is almost full", "集群快满了"),
+            _generate_users,
             (
-                "full",
-                ("the cluster is almost full", "集群快满了"),
-                (
-                    "a task needs room in every resource, and may use all that is left",
-                    "每种资源都要放得下，剩下的可以全部用掉",
-                ),
-                2,
+                "a task needs room in every resource, and may use all that is left",
+                "每种资源都要放得下，剩下的可以全部用掉",
             ),
-        )
+            weight=2,
+            applies=partial(_is_turn_about, "full"),
+            exercises=partial(_is_turn_about, "full"),
+        ),
     },
     draw_beside(next_turn, pictures.draw_turn),
     count=24,
-    exercises={topic: partial(_is_turn_about, topic) for topic in ("tie", "full")},
 )
 
 
@@ -191,33 +192,31 @@ def _has_shared_priority(jobs: Sequence[Sequence[Any]]) -> bool:
     return len(priorities) < len(user_queues)
 
 
-SCAN = PublishedExam(
+SCAN = Exam(
     scan,
     {
         "priority": Rule(
             ("high priority first", "高优先级在先"),
             partial(_generate_queue, USERS, (0, 50, 200)),
             ("there are no turns between priorities", "优先级之间不轮流"),
+            exercises=lambda jobs: len({priority for _, _, priority, _ in jobs}) > 1,
         ),
         "turns": Rule(
             ("users take turns", "用户轮流"),
             partial(_generate_queue, USERS, (200,) * 3),
             ("one task of each user in every round; who begins?", "每轮每人一个任务；谁先开始？"),
             weight=2,
+            exercises=_has_shared_priority,
         ),
         "jobs": Rule(
             ("a user has several jobs", "一个用户有多个作业"),
             partial(_generate_queue, USERS[:2] * 3, (100, 100, 200, 200, 200)),
             ("each user has one line at each priority", "每个用户在每个优先级上排一条队"),
             weight=2,
+            exercises=lambda jobs: len({user for _, user, _, _ in jobs}) < len(jobs),
         ),
     },
     draw_beside(scan, pictures.draw_scan),
-    exercises={
-        "priority": lambda jobs: len({priority for _, _, priority, _ in jobs}) > 1,
-        "turns": _has_shared_priority,
-        "jobs": lambda jobs: len({user for _, user, _, _ in jobs}) < len(jobs),
-    },
 )
 
 
@@ -235,7 +234,7 @@ def _generate_submissions(
     return jobs, grants
 
 
-ADMITTED = PublishedExam(
+ADMITTED = Exam(
     admitted,
     {
         "one": Rule(
@@ -250,20 +249,18 @@ ADMITTED = PublishedExam(
             ("a quota for each user and priority", "每个用户、每个优先级各有配额"),
             partial(_generate_submissions, ["ann", "bob"], [100, 200]),
             ("keep a separate sum for each", "分别累计"),
+            exercises=lambda jobs, _: len({(user, priority) for user, priority, _ in jobs}) > 1,
         ),
         "none": Rule(
             ("jobs without a grant", "没有配额的作业"),
             partial(_generate_submissions, ["ann", "eve"], [0, 1, 200, 300]),
             ("only priority 0 needs no quota", "只有优先级 0 不需要配额"),
+            exercises=lambda jobs, grants: any(
+                str(priority) not in grants.get(user, {}) for user, priority, _ in jobs
+            ),
         ),
     },
     draw_beside(admitted, pictures.draw_quota),
-    exercises={
-        "own": lambda jobs, _: len({(user, priority) for user, priority, _ in jobs}) > 1,
-        "none": lambda jobs, grants: any(
-            str(priority) not in grants.get(user, {}) for user, priority, _ in jobs
-        ),
-    },
 )
 
 
@@ -273,7 +270,7 @@ def _generate_containers(addresses: Sequence[str], random: Random) -> Arguments:
     return ([[name, random.choice(options)] for name in random.sample(NAMES, 5)],)
 
 
-STARTED = PublishedExam(
+STARTED = Exam(
     started,
     {
         "ports": Rule(
@@ -289,11 +286,11 @@ STARTED = PublishedExam(
             partial(_generate_containers, ["", "0.0.0.0:", "127.0.0.1:", f"{HOST}:"]),
             ("which addresses does each running container hold?", "正在运行的容器各占用哪些地址？"),
             weight=2,
+            exercises=lambda containers: any("." in option for _, option in containers),
         ),
     },
     pictures.draw_start,
     count=24,
-    exercises={"addresses": lambda containers: any("." in option for _, option in containers)},
 )
 
 
@@ -314,7 +311,8 @@ def _generate_request(
     return containers, [sender, random.choice(addresses), random.choice((80, 80, 3000, 8080))]
 
 
-WHO_ANSWERS = PublishedExam(
+# A request is [sender, address, port].
+WHO_ANSWERS = Exam(
     who_answers,
     {
         "outside": Rule(
@@ -322,28 +320,25 @@ WHO_ANSWERS = PublishedExam(
             partial(_generate_request, [HOST, HOST, "172.17.0.2", "127.0.0.1"], is_outside=True),
             ("it reaches only the published ports of the host", "它只能访问宿主机上发布的端口"),
             weight=2,
+            exercises=lambda _, request: request[0] == "outside",
         ),
         "bridge": Rule(
             ("requests from a container", "来自容器的请求"),
             partial(_generate_request, [HOST, "172.17.0.2", "172.17.0.3", "172.17.0.4"]),
             ("a published port belongs to the host's address only", "发布的端口只属于宿主机的地址"),
             weight=2,
+            exercises=lambda _, request: request[0] != "outside",
         ),
         "itself": Rule(
             ("127.0.0.1 in a container", "容器里的 127.0.0.1"),
             partial(_generate_request, ["127.0.0.1"]),
             ("on which port does the sender itself listen?", "发送者自己监听哪个端口？"),
+            exercises=lambda _, request: request[0] != "outside" and request[1] == "127.0.0.1",
         ),
     },
     pictures.draw_request,
     shrink=lambda *_: iter(()),  # two containers are already the smallest host
     count=32,
-    # A request is [sender, address, port].
-    exercises={
-        "outside": lambda _, request: request[0] == "outside",
-        "bridge": lambda _, request: request[0] != "outside",
-        "itself": lambda _, request: request[0] != "outside" and request[1] == "127.0.0.1",
-    },
 )
 
 

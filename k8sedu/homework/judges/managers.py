@@ -158,13 +158,6 @@ def _replay_placement(cell: Cell, value: Any) -> list[list[int]] | str:
     return free
 
 
-def legal(cell: Cell) -> Judge:
-    """Return a judge that checks whether every task is on a machine with room, and tasks were
-    refused only if no machine had room.
-    """
-    return Placement(cell, lambda _: "")
-
-
 def fills(cell: Cell, *, at_least: int) -> Judge:
     """Return a judge that checks whether the placement is legal, and at least this many tasks
     run.

@@ -23,7 +23,6 @@ from k8sedu import raft
 from k8sedu.homework.assignment.judging import Judge, choose_translation, letter, shown
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.raft_elections import (
-    CRASH_AFTER_TICKS,
     RUN_SEEDS,
     Elections,
     elections,
@@ -50,15 +49,10 @@ __all__ = [
     "commits_after_losing",
     "deposes",
     "diverges",
-    "elects",
     "heals",
-    "keeps_promises",
-    "leads",
     "letter",
     "one_leader_per_term",
     "recovers",
-    "two_leaders",
-    "writes",
 ]
 
 
@@ -187,17 +181,6 @@ def _describe_missing_command(command: str) -> str:
     return choose_translation(english, f"没有让任何领导者收到你自己的命令 {command}")
 
 
-def writes(command: str, *, size: int) -> Judge:
-    """Like `accepts`, but a command counts even if no leader gets it, as in earlier editions."""
-
-    def find_fault(played: ScheduleRun) -> str:
-        if any(action.kind == "propose" and action.text == command for action in played.actions):
-            return ""
-        return _describe_missing_command(command)
-
-    return Schedule(GroupSetup(size), find_fault, has_steps=False)
-
-
 def breaks(invariant: str, *, size: int, without: str | Sequence[str]) -> Judge:
     """Return a judge that checks whether the run breaks this invariant if these rules are
     disabled.
@@ -212,37 +195,6 @@ def breaks(invariant: str, *, size: int, without: str | Sequence[str]) -> Judge:
         return "" if played.broken == invariant else fault
 
     return Schedule(GroupSetup(size, _as_tuple(without), (invariant,)), find_fault, has_steps=False)
-
-
-def keeps_promises(*, size: int) -> Judge:
-    """Return a judge that checks whether all invariants hold with all rules enabled."""
-
-    def find_fault(played: ScheduleRun) -> str:
-        return (
-            choose_translation(f"breaks {played.broken}", f"违反了 {played.broken}")
-            if played.broken
-            else ""
-        )
-
-    return Schedule(GroupSetup(size), find_fault, has_steps=False)
-
-
-def leads(node: str, *, size: int, term: int | None = None) -> Judge:
-    """Return a judge that checks whether this server becomes leader, in this term if one is
-    given.
-    """
-
-    def find_fault(played: ScheduleRun) -> str:
-        terms = [step.detail.term for step in played.trace.where("become_leader", actor=node)]
-        if terms and (term is None or term in terms):
-            return ""
-        of_term = Words("", "") if term is None else Words(f" in term {term}", f"任期 {term} 的")
-        return choose_translation(
-            f"never makes {node} leader{of_term.en}",
-            f"没有让 {node} 成为{of_term.zh}领导者",
-        )
-
-    return Schedule(GroupSetup(size), find_fault)
 
 
 def diverges(node: str, *, size: int) -> Judge:
@@ -320,20 +272,6 @@ def commits_after_losing(old: str, new: str, *, size: int) -> Judge:
             f"{new} 当选之后 {old} 没有再提交任何条目",
         )
         return "" if any(_commit_index(step, old) > before for step in later) else fault
-
-    return Schedule(GroupSetup(size), find_fault)
-
-
-def two_leaders(old: str, new: str, *, size: int) -> Judge:
-    """Return a judge that checks whether both servers believe they are the leader at the same time,
-    in different terms.
-    """
-
-    def find_fault(played: ScheduleRun) -> str:
-        if any(_is_leader(step, old) and _is_leader(step, new) for step in played.trace):
-            return ""
-        english = f"never lets {old} and {new} lead at the same time"
-        return choose_translation(english, f"{old} 和 {new} 从未同时是领导者")
 
     return Schedule(GroupSetup(size), find_fault)
 
@@ -439,8 +377,6 @@ ELECTION_DELAYS = 3
 MAX_TIMEOUT_DELAYS = 15
 """A shortest timeout of more message delays than this is too long, whatever else goes wrong."""
 RUNS = len(RUN_SEEDS)
-CRASH_AFTER_MS = float(CRASH_AFTER_TICKS)
-"""Time from the first election to the crash, on a network on which a tick takes a millisecond."""
 
 
 def _timeout_ms_max(delay_ms: tuple[float, float]) -> int:
@@ -474,21 +410,6 @@ def are_timeouts(value: Any, most_ms: int = TIMEOUT_MS_MAX) -> bool:
     low = int(value[0])
     high = int(value[1])
     return TIMEOUT_MS_MIN <= low < high <= min(most_ms, RATIO_MAX * low)
-
-
-def elects(*, size: int, delay_ms: tuple[float, float]) -> Judge:
-    """Return a judge that checks whether every run elects a leader, and a new leader after the
-    first one crashes.
-    """
-
-    def find_fault(runs: list[Elections]) -> str:
-        leaderless = sum(run.recovery_ms is None for run in runs)
-        if not leaderless:
-            return ""
-        english = f"leaves {leaderless} of {plural(len(runs), 'run')} without a leader"
-        return choose_translation(english, f"{len(runs)} 次运行中有 {leaderless} 次没有领导者")
-
-    return Timers(size, delay_ms, find_fault)
 
 
 def one_leader_per_term(*, size: int, delay_ms: tuple[float, float], runs_min: int = 5) -> Judge:

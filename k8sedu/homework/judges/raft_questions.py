@@ -17,7 +17,7 @@ from typing import Any
 from k8sedu.homework.assignment.checking import Criterion, Text
 from k8sedu.homework.assignment.judging import JudgeError, all_of, letter
 from k8sedu.homework.judges import raft, raft_pictures
-from k8sedu.homework.judges.examiner import Arguments, PublishedExam, Rule, remove_one_item
+from k8sedu.homework.judges.examiner import Arguments, Exam, Rule, remove_one_item
 from k8sedu.homework.judges.pictures import Illustrated
 from k8sedu.homework.judges.raft_pictures import Logs, picture, watch
 from k8sedu.raft.algorithm.quorum import VoteResult, joint_vote_result, majority
@@ -106,7 +106,7 @@ def _generate_logs_with_skips(random: Random) -> Arguments:
     return _generate_numbered_logs(random, flaws=[random.choice(("indexes", "terms"))], stride=2)
 
 
-LEGAL = PublishedExam(
+LEGAL = Exam(
     _are_logs_legal,
     {
         "indexes": Rule(
@@ -116,7 +116,8 @@ LEGAL = PublishedExam(
                 "a log starts at index 1 and grows by one entry at a time",
                 "日志从索引 1 开始，每次增加一个条目",
             ),
-            applies=all,  # no log is empty
+            applies=all,
+            exercises=_has_wrong_index,  # no log is empty
         ),
         "terms": Rule(
             ("the order of terms", "任期的顺序"),
@@ -126,24 +127,20 @@ LEGAL = PublishedExam(
                 "领导者追加的条目属于它自己的任期，也就是它所知的最高任期",
             ),
             applies=all,
+            exercises=lambda logs: any(step < 0 for step in _list_term_increments(logs)),
         ),
         "skipped": Rule(
             ("skipped terms and empty logs", "跳过的任期和空日志"),
-            partial(_generate_numbered_logs, flaws=["indexes", "terms"], stride=2),
+            _generate_logs_with_skips,
             (
                 "a term can end without an entry, and a new server has none",
                 "一个任期可以没有条目，新服务器也没有条目",
             ),
+            exercises=lambda logs: not all(logs) or max(_list_term_increments(logs)) > 1,
         ),
     },
     lambda yours, logs: raft_pictures.draw_legal(yours, _are_logs_legal(logs), logs),
     _shrink_logs,
-    exercises={
-        "indexes": _has_wrong_index,
-        "terms": lambda logs: any(step < 0 for step in _list_term_increments(logs)),
-        "skipped": lambda logs: not all(logs) or max(_list_term_increments(logs)) > 1,
-    },
-    corrections={"skipped": {"generate": _generate_logs_with_skips}},
 )
 
 
@@ -167,7 +164,10 @@ def _build_follower_rule(kind: str, label: Text, hint: Text) -> Rule:
         pair = {"alone": [prefix, falling], "extra": [follower, falling]}
         return leader, random.sample(pair.get(kind, [follower, prefix]), 2)
 
-    return Rule(label, generate, hint, applies=partial(_has_kind, kind))
+    has_kind = partial(_has_kind, kind)
+    # Every pair of logs needs the rule "alone".
+    exercises = None if kind == "alone" else has_kind
+    return Rule(label, generate, hint, applies=has_kind, exercises=exercises)
 
 
 def _has_kind(kind: str, leader: Sequence[int], followers: Sequence[Sequence[int]]) -> bool:
@@ -180,7 +180,7 @@ def _are_followers_possible(
     return [_can_coexist(leader, follower) for follower in followers]
 
 
-POSSIBLE = PublishedExam(
+POSSIBLE = Exam(
     _are_followers_possible,
     {
         "alone": _build_follower_rule(
@@ -216,7 +216,6 @@ POSSIBLE = PublishedExam(
     lambda yours, *logs: raft_pictures.draw_possible(yours, _are_followers_possible(*logs), *logs),
     _shrink_logs,
     count=12,
-    exercises={kind: partial(_has_kind, kind) for kind in ("extra", "matching", "start")},
 )
 
 
@@ -296,7 +295,7 @@ def _has_rival(logs: Logs) -> bool:
     return _is_figure_8(logs) or _has_outvoted_rival(logs)
 
 
-SAFE = PublishedExam(
+SAFE = Exam(
     _count_safe_entries,
     {
         "lag": Rule(
@@ -313,22 +312,22 @@ SAFE = PublishedExam(
             ),
             weight=2,
             applies=_has_long_stale_log,
+            exercises=_has_long_stale_log,
         ),
         "figure 8": Rule(
             ("an old entry on a majority", "多数派上的旧条目"),
-            _generate_group,
+            _generate_group_with_rival,
             (
                 "can a server without the entry still win (Figure 8)?",
                 "没有这个条目的服务器还能当选吗（图 8）？",
             ),
             weight=2,
-            applies=_is_figure_8,
+            applies=_has_rival,
+            exercises=_has_rival,
         ),
     },
     lambda yours, logs: raft_pictures.draw_safe(yours, _count_safe_entries(logs), logs),
     _shrink_group,
-    exercises={"stale": _has_long_stale_log, "figure 8": _has_rival},
-    corrections={"figure 8": {"generate": _generate_group_with_rival, "applies": _has_rival}},
 )
 
 
@@ -355,7 +354,7 @@ def _wins_joint_election(
     )
 
 
-WINS = PublishedExam(
+WINS = Exam(
     _wins_joint_election,
     {
         "separate": Rule(
@@ -367,20 +366,18 @@ WINS = PublishedExam(
             ("groups of an even size", "成员数为偶数的组"),
             partial(_generate_election, sizes=(2, 4)),
             ("exactly half is not enough", "恰好一半是不够的"),
+            exercises=lambda _, old, new: len(old) % 2 == 0 or len(new) % 2 == 0,
         ),
         "overlap": Rule(
             ("servers in both groups", "同属两组的服务器"),
             partial(_generate_election, sizes=(3, 5), overlap=2),
             ("such a server has a vote in each group", "这样的服务器在每一组都有一票"),
+            exercises=lambda _, old, new: set(old) & set(new),
         ),
     },
     lambda yours, *groups: raft_pictures.draw_votes(yours, _wins_joint_election(*groups), *groups),
     lambda votes, *groups: ((*fewer, *groups) for fewer in remove_one_item(votes)),
     count=20,
-    exercises={
-        "even": lambda _, old, new: len(old) % 2 == 0 or len(new) % 2 == 0,
-        "overlap": lambda _, old, new: set(old) & set(new),
-    },
 )
 
 
@@ -501,10 +498,13 @@ WINS_TWO_THIRDS = replace(
 
 
 @cache
-def safe_with_quorum(share: float) -> PublishedExam:
+def safe_with_quorum(share: float) -> Exam:
     """Return `SAFE` for a group in which a candidate needs this share of the votes."""
-    rules = {"lag": SAFE.rules["lag"]._replace(hint=""), "stale": SAFE.rules["stale"]}
-    return PublishedExam(
+    rules = {
+        "lag": SAFE.rules["lag"]._replace(hint=""),
+        "stale": SAFE.rules["stale"]._replace(exercises=None),
+    }
+    return Exam(
         lambda logs: _count_surviving_entries(logs, ceil(share * len(logs))),
         rules,
         shrink=lambda _: iter(()),

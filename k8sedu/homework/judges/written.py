@@ -21,14 +21,12 @@ from k8sedu.homework.judges.pictures import EXPECTED, YOURS, Picture, side_by_si
 from k8sedu.homework.judges.raft import film
 from k8sedu.homework.judges.raft_pictures import draw_call
 from k8sedu.language import Words
-from k8sedu.raft.written.answer_table import NO_TABLE, read
-from k8sedu.raft.written.calling import CodeError, decision_of
+from k8sedu.raft.written.answer_table import read
+from k8sedu.raft.written.calling import CodeError
 from k8sedu.raft.written.examination import Examination, first_mistake, play
-from k8sedu.raft.written.failed_call import FailedCall
 from k8sedu.raft.written.figure_2 import RULES, decide
-from k8sedu.raft.written.older_form import as_dicts, as_server
-from k8sedu.raft.written.server import NAMES, AppendRequest, Decision, Situation, VoteRequest
-from k8sedu.raft.written.situations import FLAVOURS, SCHEDULES, SEED, Table, situations
+from k8sedu.raft.written.server import NAMES
+from k8sedu.raft.written.situations import FLAVOURS, SCHEDULES, SEED, Table
 
 REQUESTS = {name: kind for kind, name in NAMES.items()}
 """The name of a student's function → the type of request to which it responds."""
@@ -106,19 +104,16 @@ class Follows(Judge):
             Picture(draw_call(state, request, yours), YOURS),
             Picture(draw_call(state, request, decide(state, request)), EXPECTED),
         )
-        table = Table(dict(self._read_answers(value)))
+        table = Table(dict(read(value, self.kind)))
         flavors = FLAVOURS[self.kind]
         search_result = play(
             table, PROMISES, schedules=SCHEDULES, seed=SEED, flavours=flavors, further=0
         )
         return before + after + ("" if search_result.trace is None else film(search_result.trace))
 
-    def _read_answers(self, value: Any) -> list[tuple[Situation, Decision]]:
-        return read(value, self.kind)
-
     def _find_mistake(self, value: Any) -> Examination | None:
         try:
-            answers = self._read_answers(value)
+            answers = read(value, self.kind)
         except CodeError as error:
             return Examination(error.words, None, 0, error.call)
         # A function that always refuses breaks only one rule, but it follows none on purpose.
@@ -126,76 +121,3 @@ class Follows(Judge):
         if mistake := first_mistake(answers, self.rules):
             return mistake
         return first_mistake(answers) if is_constant else None
-
-
-# -- the same judge for the homework of release 0.3.0, whose checks pass dicts ---------------------
-
-Pair = list[dict[str, Any]]
-
-
-def vote_requests(*, seed: int, first: int = 1) -> list[Pair]:  # noqa: ARG001  # all seeds are alike
-    """Return all pairs of a server and a vote request, as dicts. A log is a list of terms; `first`
-    is the index of the first log entry, 1 or 0.
-    """
-    return [as_dicts(*situation, first) for situation in situations(VoteRequest)]
-
-
-def append_requests(*, seed: int, first: int = 1) -> list[Pair]:  # noqa: ARG001  # all seeds are alike
-    """Return all pairs of a server and an append request, in the form of `vote_requests`."""
-    return [as_dicts(*situation, first) for situation in situations(AppendRequest)]
-
-
-def keeps(function: str, *promises: str, seed: int, first: int = 1) -> Judge:
-    """Return a judge for the rules on which these invariants rest. Each answer is a pair: the
-    reply, and the changed server.
-    """
-    return Answers(REQUESTS[function], promises, seed, first)
-
-
-def grants(function: str, *, seed: int, first: int = 1) -> Judge:
-    """Return a judge that checks whether a server accepts every request that it must accept."""
-    return Grants(REQUESTS[function], (), seed, first)
-
-
-class Answers(Follows):
-    """Compares a list of replies and changed dicts with Figure 2."""
-
-    def __init__(self, kind: type, promises: tuple[str, ...], seed: int, first: int) -> None:
-        self.promises = promises
-        self.seed = seed
-        self.first = first
-        super().__init__(kind, self._select_rules(kind))
-
-    def _select_rules(self, kind: type) -> tuple[str, ...]:
-        if kind is VoteRequest and self.promises == ("election_safety",):
-            return ("term", "one vote")
-        if kind is VoteRequest and self.promises == ("leader_completeness",):
-            return ("up to date",)
-        return tuple(rule for rule in RULES[kind] if rule != "accept")
-
-    def _read_answers(self, value: Any) -> list[tuple[Situation, Decision]]:
-        all_situations = situations(self.kind)
-        if type(value) is not list or len(value) != len(all_situations):
-            raise CodeError(NO_TABLE)
-        return [
-            (situation, self._read_decision(situation, pair))
-            for situation, pair in zip(all_situations, value, strict=True)
-        ]
-
-    def _read_decision(self, situation: Situation, pair: Any) -> Decision:
-        if type(pair) is not list or len(pair) != 2 or type(pair[1]) is not dict:
-            raise CodeError(NO_TABLE)
-        reply, variables = pair
-        try:
-            server = as_server(variables, *situation, self.first)
-            return decision_of(*situation, server, reply, first=self.first)
-        except CodeError as error:
-            error.call = FailedCall(*situation, None)
-            raise
-
-
-class Grants(Answers):
-    """Looks for a request that was refused although the server must accept it."""
-
-    def _select_rules(self, kind: type) -> tuple[str, ...]:  # noqa: ARG002  # both requests have this rule
-        return ("accept",)

@@ -58,7 +58,6 @@ def task_of(assignment: Assignment, submission: Submission, settings: Settings) 
         settings=settings,
         owner=submission.owner,
         remarks=remarks,
-        has_older_asserts=assignment.has_older_asserts,
     )
 
 

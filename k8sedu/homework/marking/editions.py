@@ -23,7 +23,6 @@ from k8sedu.homework.assignment.assignment import (
     Assignment,
     AssignmentError,
     assemble,
-    has_only_direct_calls,
     load,
 )
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError
@@ -99,33 +98,6 @@ def owners_of_one_assignment(entries: Sequence[roster.Entry], store: Store) -> l
     raise AssignmentError(
         f"the students have submitted several assignments ({names}); choose one with --assignment"
     )
-
-
-def apply_assert_semantics(
-    loaded: Assignment, store: Store, notebooks: Iterable[Path]
-) -> Assignment:
-    """Return the assignment with the meaning that `assert` had when the class received it.
-
-    Up to 0.4.0, assertions became checks ("older asserts"); now they run as in Python.
-    A student can edit a notebook's metadata, so the majority decides, and only at the first call.
-    """
-    older = loaded.with_older_asserts()
-    if not older.has_older_asserts or loaded.notebook.homework.get("assert") == "python":
-        return loaded
-    copy_path = store.folder / sources.SAVED_ASSIGNMENT_FILE
-    if "older_asserts" in store.rule:
-        return older if store.rule["older_asserts"] else loaded
-    votes: Counter[str] = Counter()
-    for path in notebooks:
-        with suppress(K8sEduError, OSError):  # grading reports the error
-            homework = nb.read(path).homework
-            if "edition" in homework:
-                votes["newer" if "assert" in homework else "older"] += 1
-    # An earlier release has graded this class. It may have been a colleague's, after a newer one.
-    if copy_path.is_file() and votes["older"] >= votes["newer"]:
-        return older if has_only_direct_calls(nb.read(copy_path)) else loaded
-    is_older = votes["older"] > votes["newer"] and has_only_direct_calls(loaded.notebook)
-    return older if is_older else loaded
 
 
 def _is_only_saved(old: Notebook, new: Notebook) -> bool:
@@ -234,7 +206,6 @@ def load_kept(store: Store, results: Iterable[Result]) -> tuple[Assignment, dict
     class_assignment = load(store.folder / sources.SAVED_ASSIGNMENT_FILE)._replace(
         name=store.assignment
     )
-    class_assignment = apply_assert_semantics(class_assignment, store, ())
     other_editions = {result.edition for result in results} - {class_assignment.edition}
     by_edition = {}
     for edition in store.rule.get("editions", ()):

@@ -130,7 +130,6 @@ class Task(NamedTuple):
     """The parameters that the student was given, if the assignment generates different ones now."""
     setup: str = ""
     """The released cell that generated the student's parameters."""
-    has_older_asserts: bool = False
 
     @property
     def edition(self) -> str:
@@ -162,8 +161,6 @@ def mark_task(task: Task) -> Result:
 
 def _mark_task(task: Task) -> Result:
     assignment = assembled(task.assignment, task.assignment_name)
-    if task.has_older_asserts:
-        assignment = assignment.with_older_asserts()
     set_cache_parent(None if task.settings.unsandboxed else task.settings.simulated)
     start = time.perf_counter()
     try:

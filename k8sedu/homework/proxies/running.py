@@ -18,7 +18,6 @@ from k8sedu.homework.assignment.checking import (
     Claim,
     Earned,
     IndirectCall,
-    check,
     intercepting_checks,
 )
 from k8sedu.homework.assignment.judging import Judge, verdict
@@ -29,7 +28,7 @@ from k8sedu.homework.assignment.outline import (
     fixed_random_seed,
     key_of,
 )
-from k8sedu.homework.assignment.rewriting import CHECK, COMPARED, IDENTICAL, RESULT
+from k8sedu.homework.assignment.rewriting import COMPARED, IDENTICAL, RESULT
 from k8sedu.homework.assignment.scopes import LiveTest
 from k8sedu.homework.assignment.sent_values import identify_arguments
 from k8sedu.homework.proxies.link import (
@@ -110,9 +109,7 @@ class Tests:
         names = self.around.names
         failure = None
         names[RESULT] = None
-        names.update(
-            {COMPARED: self._record_operand, IDENTICAL: self._compare_identity, CHECK: check}
-        )
+        names.update({COMPARED: self._record_operand, IDENTICAL: self._compare_identity})
         try:
             with limit_cpu_time(TESTING_RATIO * self._seconds), as_notebook(self.around):
                 with (
@@ -249,7 +246,7 @@ class Tests:
         they share one value. So do the checks of a cell that only reads variables.
         """
         has_calls = any(text.startswith(f"{name}(") for text, name in live.calls.values())
-        if has_calls and not (_is_course_judge(judge) or live.has_older_asserts):
+        if has_calls and not _is_course_judge(judge):
             return self._link.fetch(call)
         arguments = identify_arguments(call.arguments)
         key = json.dumps((live.whole.co_filename, call.name, arguments, call.is_labelled))

@@ -232,7 +232,7 @@ class Surroundings:
         aliases of them and changes to them. Each counts as an argument of the whole cell.
         """
         site = site_of(live, CHANGES)
-        if live.direct or live.has_older_asserts or self.link.isolates(site):
+        if live.direct or self.link.isolates(site):
             return
         for name in sorted(live.data & self.names.keys()):
             local_value = self.names[name]

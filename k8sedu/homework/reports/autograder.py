@@ -115,8 +115,6 @@ def package(
     files[f"{PRIVATE}/course.secret"] = secret
     files[f"{PRIVATE}/marks.json"] = as_text(marks)
     files.update(_read_package_files())
-    if assignment.has_older_asserts:
-        files[f"{PRIVATE}/older-asserts"] = ""
     for number, notebook in enumerate(published.notebooks.values() if published else ()):
         files[f"{PRIVATE}/{number:03}{EDITION}"] = notebook.content
     buffer = io.BytesIO()
@@ -207,8 +205,6 @@ def _hide_private_files(folder: Path) -> Iterator[Mapping[str, bytes]]:
 def _look_up_or_grade(folder: Path, private: Mapping[str, bytes], *, unsandboxed: bool) -> Any:
     name = next(name for name in private if name.endswith(".ipynb"))
     assignment = assembled(private[name], name)
-    if "older-asserts" in private:
-        assignment = assignment.with_older_asserts()
     senders = _read_senders(folder / "submission_metadata.json")
     submission = find_submission_in(
         folder / "submission", assignment=assignment.name, student=next(iter(senders), "student")

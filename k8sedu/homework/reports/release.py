@@ -80,8 +80,6 @@ def make_student_notebook(assignment: Assignment, *, student: str, seed: int) ->
     metadata.pop("widgets", None)  # their saved state has the outputs of solutions
     homework = {"name": assignment.name, "student": student, "edition": assignment.edition}
     metadata["k8sedu"] = {"homework": {**homework, RELEASE_KEY: k8sedu.__version__}}
-    if assignment.with_older_asserts().has_older_asserts:
-        metadata["k8sedu"]["homework"]["assert"] = "python"  # see `apply_assert_semantics`
     _expect_no_leak(assignment, data)
     return data
 

@@ -26,7 +26,6 @@ from k8sedu.host.user_functions import unwrap_function
 from k8sedu.language import Words
 from k8sedu.raft.algorithm.messages import Entry
 from k8sedu.raft.written.failed_call import FailedCall
-from k8sedu.raft.written.older_form import as_dicts, as_server, reads_dicts
 from k8sedu.raft.written.server import (
     BEFORE_FIRST,
     NAMES,
@@ -101,8 +100,6 @@ class Functions:
         self.printed: dict[Situation, str] = {}
         """What each call has printed. Thousands of calls must not flood a notebook."""
         self._first = first
-        self._reads_dicts: dict[type, bool] = {}
-        """Kind of request → whether its function expects dictionaries; see `older_form`."""
         self._watchdogs = {
             kind: Watchdog(_find_source_file(function))
             for kind, function in self.by_request.items()
@@ -170,14 +167,7 @@ class Functions:
         """Return the server as the function leaves it, and the reply."""
         kind = type(request)
         limit = _StepLimit(function)
-        if kind not in self._reads_dicts:
-            with redirect_stdout(StringIO()):
-                self._reads_dicts[kind] = limit.call(partial(reads_dicts, function))
         request_copy = _copy_request(request)
-        if self._reads_dicts[kind]:
-            values, arguments = as_dicts(state, request_copy, self._first)
-            reply = limit.call(partial(function, values, arguments))
-            return as_server(values, state, request, self._first), reply
         server = Server(state)
         del server.log[: 1 - self._first]  # removes the placeholder if indexes count from 0
         reply = limit.call(partial(function, server, request_copy))

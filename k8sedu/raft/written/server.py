@@ -5,7 +5,7 @@
 Source: raft.pdf Figure 2.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from k8sedu.raft.algorithm.messages import Entry, Message
@@ -69,11 +69,6 @@ class State(NamedTuple):
 
 Situation = tuple[State, Request]
 """The arguments of one call."""
-
-
-def known_entries(entries: Iterable[Entry]) -> dict[tuple[int, int], Entry]:
-    """Return the entries by their index and term, which identify an entry."""
-    return {(entry.index, entry.term): entry for entry in entries}
 
 
 def count_common_entries(log: Sequence[Entry], other_log: Sequence[Entry]) -> int:

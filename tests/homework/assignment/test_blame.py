@@ -60,25 +60,21 @@ def test_a_misconception_is_blamed_on_one_rule(name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "belief", "label", "failed_then"),
+    ("name", "belief", "label", "fails"),
     [
-        ("etcd", "keep_alive adds to the deadline", "revoke ends a lease at once", True),
-        ("raft", "indexes are not looked at", "skipped terms and empty logs", True),
-        ("raft", "any log with a later term can win", "an old entry on a majority", False),
-        ("scheduler", "room must be left", "all four filters, in order", True),
-        ("scheduler", "only the first toleration of a key counts", "tolerations with Equal", False),
-        ("managers", "low numbers first", "a user has several jobs", True),
-        ("services", "the first version's number", "and no other Pod", True),
+        ("etcd", "keep_alive adds to the deadline", "revoke ends a lease at once", False),
+        ("raft", "indexes are not looked at", "skipped terms and empty logs", False),
+        ("raft", "any log with a later term can win", "an old entry on a majority", True),
+        ("scheduler", "room must be left", "all four filters, in order", False),
+        ("scheduler", "only the first toleration of a key counts", "tolerations with Equal", True),
+        ("managers", "low numbers first", "a user has several jobs", False),
+        ("services", "the first version's number", "and no other Pod", False),
     ],
 )
-def test_only_the_new_edition_changes(name: str, belief: str, label: str, failed_then: bool):
-    """A class that began with 0.5.0 gets the points that it got then."""
+def test_a_mistake_costs_only_its_own_rule(name: str, belief: str, label: str, fails: bool):
+    """A rule fails for the mistakes that it is about, and not for those in another rule."""
     ((grade_id, answer),) = misconceptions_of(name)[belief][0].items()
-    then, now = (
-        label in failed_checks(assignment_of(path), grade_id, answer)
-        for path in (f"earlier/0.5.0/{name}", name)
-    )
-    assert (then, now) == (failed_then, not failed_then)
+    assert (label in failed_checks(assignment_of(name), grade_id, answer)) is fails
 
 
 def test_a_blocked_rule_gives_no_hint_and_no_points() -> None:

@@ -3,24 +3,29 @@
 import pytest
 
 from k8sedu.homework.assignment.checking import Answer, check, earned
-from k8sedu.homework.assignment.split import SplitError, checks, split, tree_of
+from k8sedu.homework.assignment.notebook import Cell
+from k8sedu.homework.assignment.split import Checks, SplitError, checks, split_cells, tree_of
 
 NAMES = {"check": check, "earned": earned, "given": {"size": 5}}
 
 
+def list_checks(source: str) -> Checks:
+    """Return the checks of a test cell."""
+    (test,) = split_cells([Cell("code", source, "q1-tests", grade=True)], frozenset(NAMES))
+    return checks(test, NAMES)
+
+
 def claims(source: str) -> list[tuple[str, str]]:
     """Return (call, what is wrong with 3) for each check of a test cell."""
-    asked = checks(split(source, name="q1-tests", trusted=NAMES), NAMES)
+    asked = list_checks(source)
     return [(repr(claim.call), claim.judge.fault(3)) for claim in asked.claims]
 
 
 @pytest.mark.parametrize(
     ("source", "calls"),
     [
-        ("assert f(3) == 3", ["f(3)"]),
-        ("assert 3 == f(given['size'])", ["f(5)"]),
-        ("assert x == 3", ["x"]),
-        ("assert await f(3) == 3", ["f(3)"]),
+        ("check('a', f(given['size']), 3)\nearned('q1', 1)", ["f(5)"]),
+        ("check('a', lambda: x, 3)\nearned('q1', 1)", ["x"]),
         ("check('a', await f(2), 3)\nearned('q1', 1)", ["f(2)"]),
         ("check('a', lambda: f(1), 3)\nearned('q1', 1)", ["f(1)"]),
         ("check('a', f(1, [2]), 3)\nearned('q1', 1)", ["f(1, [2])"]),
@@ -53,7 +58,7 @@ def test_hidden_checks_are_known_by_their_lines() -> None:
         " TESTS\n"
     )
     source = f"check('a', lambda: f(1), 3)\n{hidden}earned('q', 1)"
-    assert checks(split(source, name="q", trusted=NAMES), NAMES).hidden == (False, True, True)
+    assert list_checks(source).hidden == (False, True, True)
 
 
 @pytest.mark.parametrize(
@@ -68,7 +73,7 @@ def test_a_test_that_fails_by_itself_is_the_instructors_fault(source: str) -> No
     loses points.
     """
     with pytest.raises(SplitError, match="q1-tests"):
-        checks(split(source, name="q1-tests", trusted=NAMES), NAMES)
+        list_checks(source)
 
 
 def test_an_answer_refuses_to_be_computed_with() -> None:

@@ -16,15 +16,6 @@ def test_the_answer_runs_between_the_commands_of_other_clients():
     assert holds.fault("put a 2\nput b 1\nput b 1") == "ends at revision 6, expected 5"
 
 
-def test_every_given_number_of_a_key_is_checked():
-    """A key that is deleted and written again starts with version 1."""
-    has = judge.has("a", before=BEFORE, mod_revision=4, version=1)
-    assert has.fault("delete a\nput a 2") == ""
-    assert has.fault("put a 2\nput a 2") == "leaves a with version 3, expected 1"
-    assert has.fault("put a 2") == "leaves a with mod_revision 3, expected 4"
-    assert has.fault("delete a") == "ends without the key a"
-
-
 def test_a_single_command_must_have_the_kind_and_be_accepted():
     """Empty lines and the commands of other clients are not counted."""
     is_one = judge.is_one("get", before=BEFORE)
@@ -32,13 +23,6 @@ def test_a_single_command_must_have_the_kind_and_be_accepted():
     assert is_one.fault("get a\nget a").startswith("contains 2 commands")
     assert is_one.fault("put a 2").endswith("expected a single get")
     assert is_one.fault("get a at 3").startswith("is rejected")
-
-
-def test_the_first_rejected_command_is_named():
-    """A later command that succeeds does not hide it."""
-    accepted = judge.refuses_none(before=BEFORE)
-    assert accepted.fault("get a at 2") == ""
-    assert accepted.fault("get a at 3\nrevoke 7\nget a").startswith("contains 'get a at 3'")
 
 
 def test_only_the_last_response_tells_a_value():

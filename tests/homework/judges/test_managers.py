@@ -23,12 +23,11 @@ CELL = {
 )
 def test_an_illegal_placement_is_rejected(placement, fault):
     """A task needs a real machine with enough of both resources, and gets one if there is one."""
-    assert fault in judge.legal(CELL).fault(placement)
+    assert fault in judge.fills(CELL, at_least=0).fault(placement)
 
 
 def test_a_refused_task_is_legal_but_does_not_count():
     """A task on machine 0 counts like any other."""
-    assert judge.legal(CELL).fault([0, None]) == ""
     assert judge.fills(CELL, at_least=1).fault([0, None]) == ""
     assert judge.fills(CELL, at_least=2).fault([0, None]).startswith("places 1 of 2 tasks")
 

@@ -19,15 +19,6 @@ SECOND = [*FIRST, *elect("n2", "n3")]
 NETWORK = {"size": 3, "delay_ms": (40, 60)}
 
 
-def test_a_server_leads_once_the_vote_has_arrived():
-    """Neither another server nor another term counts."""
-    assert judge.leads("n1", size=3).fault(FIRST) == ""
-    assert judge.leads("n1", size=3).fault(FIRST[:-1]) == "never makes n1 leader"
-    assert judge.leads("n1", size=5).fault(FIRST) == "never makes n1 leader"
-    assert judge.leads("n2", size=3, term=2).fault(SECOND) == ""
-    assert judge.leads("n2", size=3, term=1).fault(SECOND) == "never makes n2 leader in term 1"
-
-
 def test_a_schedule_must_be_possible_and_within_its_limits():
     """Actions are counted from 1, and the limit itself is allowed."""
     acts = judge.acts(size=3, lines_max=4, crashes="n1")
@@ -40,14 +31,12 @@ def test_a_schedule_must_be_possible_and_within_its_limits():
 
 
 @pytest.mark.parametrize(
-    ("action", "is_accepted", "is_written"),
-    [("n1 x=7", True, True), ("n3 x=7", False, True), ("n1 x=8", False, False)],
+    ("action", "is_accepted"), [("n1 x=7", True), ("n3 x=7", False), ("n1 x=8", False)]
 )
-def test_the_students_own_command_must_reach_a_leader(action, is_accepted, is_written):
-    """Earlier editions also count a command that is sent to a follower."""
+def test_the_students_own_command_must_reach_a_leader(action, is_accepted):
+    """A command that is sent to a follower does not count."""
     schedule = [*FIRST, f"propose {action}"]
     assert (judge.accepts("x=7", size=3).fault(schedule) == "") is is_accepted
-    assert (judge.writes("x=7", size=3).fault(schedule) == "") is is_written
 
 
 def test_a_forgotten_vote_breaks_election_safety():
@@ -58,13 +47,11 @@ def test_a_forgotten_vote_breaks_election_safety():
     assert judge.breaks("election_safety", **group).fault(schedule[:-2])
     assert judge.acts(**group).fault(schedule) == ""
     assert judge.accepts("x=7", **group).fault(schedule) == ""
-    assert judge.keeps_promises(size=3).fault(schedule) == ""
 
 
-@pytest.mark.parametrize("make_judge", [judge.two_leaders, judge.deposes])
-def test_two_leaders_must_run_at_the_same_time(make_judge):
+def test_two_leaders_must_run_at_the_same_time():
     """Neither a candidate nor a crashed server leads."""
-    overlap = make_judge("n1", "n2", size=3)
+    overlap = judge.deposes("n1", "n2", size=3)
     assert overlap.fault(SECOND) == ""
     assert overlap.fault(SECOND[:-1]).startswith("never lets")
     assert overlap.fault([*FIRST, "crash n1", *elect("n2", "n3")]).startswith("never lets")
@@ -114,16 +101,13 @@ def test_timeouts_may_reach_each_limit(valid, invalid):
 
 
 def test_one_of_six_runs_may_be_slow_or_waste_a_term():
-    """But every run needs a new leader. A recovery right at the limit is in time."""
+    """A recovery right at the limit is in time."""
     good = Elections(terms=2, leaders=2, recovery_ms=900)
     bad = Elections(terms=3, leaders=2, recovery_ms=901)
     silent = Elections(terms=0, leaders=0, recovery_ms=None)
     for timers in (judge.recovers(**NETWORK, within_ms=900), judge.one_leader_per_term(**NETWORK)):
         assert timers.question([good] * 5 + [bad]) == ""
         assert "in 2 of 6 runs" in timers.question([good] * 4 + [bad, silent])
-    elects = judge.elects(**NETWORK)
-    assert elects.question([bad] * 6) == ""
-    assert elects.question([good] * 5 + [silent]) == "leaves 1 of 6 runs without a leader"
 
 
 @pytest.mark.parametrize("scale", [1, 8])

@@ -110,13 +110,12 @@ def test_feedback_opens_at_the_mistake(
 
 @pytest.mark.parametrize("server", ["n2", "n3"])
 def test_a_command_counts_only_if_a_leader_gets_it(server: str) -> None:
-    """That also holds after a violation. Earlier editions keep accepting any `propose`."""
+    """That also holds after a violation."""
     vote = "timeout {0}\ndeliver request_vote {0}->n2\ndeliver request_vote_reply n2->{0}\n"
     text = f"{vote.format('n1')}crash n2\nrestart n2\n{vote.format('n3')}propose {server} x=1"
     fault = raft.accepts("x=1", size=3, without="vote_persistence").fault(text)
     assert bool(fault) == (server == "n2")
     assert raft.accepts("x=1", size=3).fault(text)
-    assert not raft.writes("x=1", size=3).fault(text)
 
 
 @pytest.mark.parametrize(("next_index", "words"), [(2, "keeps the entries"), (6, "has no entry 5")])
@@ -139,7 +138,7 @@ def test_entries_that_are_drawn_as_safe_never_conflict(rule: str, monkeypatch) -
 
     monkeypatch.setattr(Block, "box", note_box)
     monkeypatch.setattr(raft_pictures, "side_by_side", lambda *_: "")
-    (check,) = SAFE.revised.checks(rule)
+    (check,) = SAFE.checks(rule)
     for (logs,), right in check.expected.cases:
         for yours in (0, right + 1):
             drawn.append([])

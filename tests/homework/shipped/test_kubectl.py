@@ -235,7 +235,7 @@ def test_a_traffic_policy_keeps_its_released_grade(kubectl_class: Any) -> None:
 def test_a_working_shop_must_match_its_handbook(
     kubectl_class: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """These mistakes cost nothing in 0.4.0. Feedback opens at the harmful command."""
+    """Each of these mistakes costs points. Feedback opens at the harmful command."""
     given, session = answered(kubectl_class, 4)
     first, second, third = given["apps"]
     unmount = [{"op": "remove", "path": "/spec/template/spec/containers/0/volumeMounts"}]
@@ -250,7 +250,5 @@ def test_a_working_shop_must_match_its_handbook(
     assert "replicas=4" in replicas
     assert "not mounted" in mount
     assert "reports-data" in harm
-    earlier = [judge.harms_nobody(given), *(judge.serves(given, place) for place in range(3))]
-    assert [one.fault(session) for one in earlier] == [""] * 4
     monkeypatch.setattr(repairs, "page_part", lambda film: film.frames[film.start].scene.caption.en)
     assert "reports-data" in judge.checks(given)[5].expected.picture(session)

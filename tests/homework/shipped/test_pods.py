@@ -9,6 +9,7 @@ import pytest
 
 from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.judges import pods as judge
+from k8sedu.homework.judges.pods import exams
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
 from k8sedu.language import using_language
@@ -145,26 +146,14 @@ def test_a_cheat_earns_nothing_and_is_named(pods_class: Any, names: tuple[str, .
     }
 
 
-def points(given: dict[str, Any], answers: dict[str, Any], *, seed: int) -> float:
-    """Return the points of these answers, checked as in the sandbox."""
-    scene, size, other = given["q1"], answers["size"], judge.measure(seed=seed)
-    own = size(given["q3"]["measured"], given["q3"]["lasts"])
-    unseen = size(other["measured"], other["lasts"])
+def points(given: dict[str, Any], answers: dict[str, Any]) -> float:
+    """Return the points of the probes and the causes, checked as in the sandbox."""
+    causes = (*exams.cause_checks(given["q2"]), *exams.cause_checks(given["q2"], is_changed=True))
     asked = [
-        (1, judge.loses_no_request(scene, seed=0), answers["probed"]),
-        (5, judge.waits_for_a_start(scene, seed=seed), answers["probed"]),
-        (4, judge.restarts_the_hung(scene, seed=seed), answers["probed"]),
-        (3, judge.spares_the_busy(scene, seed=seed), answers["probed"]),
-        *(
-            (1, ask(given["q2"], place), answers["causes"])
-            for ask in (judge.explains, judge.is_the_cause)
-            for place in range(5)
-        ),
-        (4, judge.runs_to_the_end(seed=given["q3"]["seed"]), own),
-        (4, judge.runs_to_the_end(seed=other["seed"]), unseen),
-        (4, judge.stops_a_leak(seed=other["seed"]), unseen),
+        *((check, answers["probed"]) for check in exams.probe_checks(given["q1"])),
+        *((check, answers["causes"]) for check in causes),
     ]
-    return sum(worth for worth, one, answer in asked if not one.fault(answer))
+    return sum(check.weight for check, answer in asked if not check.expected.fault(answer))
 
 
 def given_to(homework: Any, seed: int) -> dict[str, Any]:
@@ -176,7 +165,7 @@ def given_to(homework: Any, seed: int) -> dict[str, Any]:
 def answered(homework: Any, seed: int) -> dict[str, Any]:
     """Return the variables of a notebook with the reference answers."""
     names: dict[str, Any] = {"given": given_to(homework, seed)}
-    for question in ("q1", "q2a", "q3"):
+    for question in ("q1", "q2a"):
         exec(homework.reference[question], names)
     return names
 
@@ -184,10 +173,8 @@ def answered(homework: Any, seed: int) -> dict[str, Any]:
 def test_a_neighbours_answers_are_worth_nothing(pods_class: Any) -> None:
     """Copied answers get less than a twentieth of the points."""
     names = answered(pods_class, 7)
-    size = names["size"](*list(names["given"]["q3"].values())[:2])
-    copied = {**names, "size": lambda *_: size}
-    found = [points(given_to(pods_class, seed), copied, seed=seed + 1) for seed in range(20, 23)]
-    assert sum(found) / len(found) < 40 / 20
+    found = [points(given_to(pods_class, seed), names) for seed in range(20, 23)]
+    assert sum(found) / len(found) < 23 / 20
 
 
 @pytest.mark.parametrize(

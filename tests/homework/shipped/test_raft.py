@@ -144,4 +144,5 @@ def test_the_same_multiple_of_the_delay_gets_the_same_verdict(
 )
 def test_timeouts_that_are_none_are_told_in_a_sentence(value: Any) -> None:
     """For invalid timeouts, the judge's message describes the expected form."""
-    assert "expected [shortest, longest]" in judge.elects(size=5, delay_ms=(40, 60)).fault(value)
+    timers = judge.one_leader_per_term(size=5, delay_ms=(40, 60))
+    assert "expected [shortest, longest]" in timers.fault(value)

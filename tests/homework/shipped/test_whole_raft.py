@@ -28,9 +28,9 @@ class SameTimeout(Server):
         self.set_timer("election_timeout", 200)
 
 
-def fault_of(edition: str, stage: str, group: str, edits: dict[str, str]) -> str:
-    """Judge the edited reference solution by a notebook's own task, with few random runs."""
-    homework = Classroom(edition)
+def fault_of(stage: str, group: str, edits: dict[str, str]) -> str:
+    """Judge the edited reference solution by the notebook's own task, with few random runs."""
+    homework = Classroom("whole_raft")
     names = homework.assignment.namespace(student="ada", seed=0)
     source = "\n".join(homework.reference[f"q{number}"] for number in range(1, 5))
     for old, new in edits.items():
@@ -51,9 +51,8 @@ OLD_REPLIES = {'"leader" or term != self.current_term:': '"leader":', "match_ind
 
 @pytest.mark.parametrize(("group", "edits"), [("small", BEYOND_A_BATCH), ("large", OLD_REPLIES)])
 def test_scripts_find_unsafe_servers(group: str, edits: dict[str, str]) -> None:
-    """The edition of 0.4.0 plays no scripts."""
-    assert "committed" in fault_of("whole_raft", "replication", group, edits)
-    assert fault_of("earlier/0.4.0/whole_raft", "replication", group, edits) == ""
+    """Random runs alone rarely reach these mistakes."""
+    assert "committed" in fault_of("replication", group, edits)
 
 
 @pytest.mark.parametrize(
@@ -61,7 +60,7 @@ def test_scripts_find_unsafe_servers(group: str, edits: dict[str, str]) -> None:
 )
 def test_the_reference_passes_the_scripts(stage: str, group: str) -> None:
     """The judge repeats them on the transcript."""
-    assert fault_of("whole_raft", stage, group, {}) == ""
+    assert fault_of(stage, group, {}) == ""
 
 
 def test_a_transcript_without_the_scripts_earns_nothing() -> None:
@@ -70,11 +69,10 @@ def test_a_transcript_without_the_scripts_earns_nothing() -> None:
     assert judge.fault(report(stages.task("replication", steps=1), Server))
 
 
-def test_the_store_of_0_4_0_may_encode_its_keys() -> None:
-    """That edition does not look for the key of an answered request in the log."""
+def test_the_store_may_not_encode_its_keys() -> None:
+    """The judge looks for the key of an answered request in the log."""
     edits = {"(client, *request)))": "(client, request[0], ord(request[1][0]), *request[2:])))"}
-    assert fault_of("earlier/0.4.0/whole_raft", "store", "small", edits) == ""
-    assert "contains its key" in fault_of("whole_raft", "store", "small", edits)
+    assert "contains its key" in fault_of("store", "small", edits)
 
 
 def test_the_trial_needs_only_one_seed() -> None:

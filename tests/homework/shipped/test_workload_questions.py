@@ -1,6 +1,7 @@
 """What the questions on Pods, scaling and workloads suggest, accept and show."""
 
 import gzip
+import json
 import re
 from base64 import b64decode
 from math import ceil
@@ -13,15 +14,18 @@ from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.assignment.checking import Claim, intercepting_checks
 from k8sedu.homework.assignment.judging import plain
 from k8sedu.homework.judges import pods, scaling, workloads
-from k8sedu.homework.judges.pods import exams, scenes, sizes
+from k8sedu.homework.judges.pods import exams, scenes
 from k8sedu.homework.judges.scaling import days, disks
 from k8sedu.homework.judges.scaling.exams import collector_checks
 from k8sedu.homework.judges.workloads import clusters, repairs, strategies
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find, translation
+from k8sedu.kube.kubelet.sim import simulate
 from k8sedu.stage.animation.document import Document
+from k8sedu.trace import Trace
 from tests.homework.conftest import SEED
 
+EVICTION_THRESHOLD_MI = 100
 SUGGESTED = re.compile(r"(?:`|\n    )((?:print\(|given\[|judge\.|kube\.)[^`\n]*)")
 MISTAKES = [
     ("pods", "readiness is enough", "After 44 s, the container has still not been restarted"),
@@ -104,18 +108,45 @@ def test_feedback_opens_on_the_mistake(
     assert words in (decode_images(picture) or picture)
 
 
+def run_full_node(resources: dict[str, Any], program: dict[str, Any], memory_mi: float) -> Trace:
+    """Run as many Pods as a node with this memory can support. The first one leaks memory."""
+    spec = {"containers": [{"name": "app", "image": "app:1", "resources": resources}]}
+    pods = (
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": f"app-{number}"}, "spec": spec}
+        for number in range(program["copies"])
+    )
+    uses = f"uses {program['memory_mi']}Mi"
+    return simulate(
+        "\n---\n".join(map(json.dumps, pods)),
+        f"app: {uses}, leaks {program['grows_ki_per_s']}Ki/s\napp-0/app: {uses}, leaks 8Mi/s",
+        duration_s=program["lasts_s"],
+        memory=str(round((memory_mi + EVICTION_THRESHOLD_MI) * 2**20)),
+        frames=False,
+    )
+
+
 @pytest.mark.parametrize("seed", seeds(8, daily=1))
 def test_the_bounds_of_the_question_work_on_a_node(seed: int) -> None:
     """The smallest and the largest right amounts fill a node, keep running and contain a leak."""
-    application = sizes.Program(**scenes.program(seed=seed))
-    usage = {"cpu": application.cpu_milli, "memory": application.needs_mi}
+    program = scenes.program(seed=seed)
+    needs_mi = program["memory_mi"] + program["grows_ki_per_s"] * program["lasts_s"] / 1024
+    usage = {"cpu": program["cpu_milli"], "memory": needs_mi}
+    node = {
+        resource: amount * program["copies"] * exams.SPARE for resource, amount in usage.items()
+    }
     for is_largest in (False, True):
         resources: dict[str, dict[str, str]] = {"requests": {}, "limits": {}}
         for section, resource, unit, most in exams.SIZE_RULES:
             amount = int(usage[resource] * most) if is_largest else ceil(usage[resource])
             resources[section][resource] = f"{amount}{unit}"
+            if section == "requests":
+                assert node[resource] // amount == program["copies"]
         assert exams.Fits(list(exams.SIZE_RULES), usage).fault(resources) == ""
-        assert pods.stops_a_leak(seed=seed).fault(resources) == ""
+        run = run_full_node(resources, program, node["memory"])
+        assert {(step.actor, step.detail.reason) for step in run.where("exit")} == {
+            ("app-0/app", "OOMKilled")
+        }
+        assert not run.where("event", reason="Evicted")
 
 
 def test_a_right_limit_is_drawn_where_the_curve_ends() -> None:
@@ -130,17 +161,14 @@ def test_a_right_limit_is_drawn_where_the_curve_ends() -> None:
 
 
 def test_a_liveness_probe_cannot_pass_by_luck() -> None:
-    """A period of ten seconds is right on some days, which earlier editions accept."""
+    """A period of ten seconds is right on some days, and fails on those, too."""
     scene = pods.slow(seed=3)
     answer = scene["manifest"] + "".join(
         f"        {name}Probe: {{httpGet: {{port: {scene['port']}}}, failureThreshold: 4}}\n"
         for name in ("startup", "liveness")
     )
-    lucky = next(
-        day for day in range(20) if not pods.restarts_the_hung(scene, seed=day).fault(answer)
-    )
-    fault = pods.restarts_the_hung(scene, seed=lucky, with_any_timing=True).fault(answer)
-    assert "after 31 to 41 s" in fault
+    faults = (pods.restarts_the_hung(scene, seed=day).fault(answer) for day in range(20))
+    assert any("after 31 to 41 s" in fault for fault in faults)
 
 
 def test_a_shared_film_has_the_student_s_names() -> None:

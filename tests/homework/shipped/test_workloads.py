@@ -10,14 +10,13 @@ from typing import Any
 import pytest
 
 from k8sedu import kube, use_defaults
-from k8sedu.homework.assignment.assignment import load, rehearse
+from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.assignment.checking import Report, ask
 from k8sedu.homework.judges import workloads as judge
 from k8sedu.homework.judges.workloads import clusters, exams, repairs, scenes, strategies
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
 from k8sedu.language import using_language
-from tests.homework.conftest import HOMEWORK, reference
 from tests.homework.varied import of_student
 
 WRONG = wrong_answers(find("workloads"))
@@ -27,7 +26,6 @@ limits = WRONG["limits"]
 sizes = WRONG["sizes"]
 mended = WRONG["mended"]
 chosen = WRONG["chosen"]
-STUCK = WRONG["STUCK"]
 
 CHEATS: dict[str, tuple[str, str, str]] = {
     "the model answers": (
@@ -189,16 +187,6 @@ def test_a_neighbours_repair_repairs_nothing(workloads_class: Any) -> None:
     assert (points["q2a"], points["q3"]) == (0, 0)
 
 
-@pytest.mark.parametrize("scene", [judge.stuck(seed=seed) for seed in STUCK], ids=STUCK.values())
-def test_every_reason_can_be_mended(scene: dict[str, Any]) -> None:
-    """For each cause of 0.8.0, the rollout is stuck until that edition's reference repairs it."""
-    names: dict[str, Any] = {"given": {"q2": scene}}
-    exec(reference(load(HOMEWORK / "earlier/0.8.0/workloads.ipynb"))["q2a"], names)
-    assert judge.runs(scene, seed=3).fault("kubectl get pods")
-    asked = (judge.carried_out, judge.leaves_the_rest, judge.loses_nothing)
-    assert [make(scene, seed=3).fault(names["mended"]) for make in asked] == ["", "", ""]
-
-
 @pytest.mark.parametrize(
     ("replicas", "surge", "unavailable"),
     [(4, 1, 0), (7, "25%", "30%"), (6, 0, 2), (5, "100%", "100%")],
@@ -266,13 +254,14 @@ def test_what_a_cluster_showed_is_told_in_both_languages(
 )
 def test_a_command_runs_as_the_student_typed_it(answer: str, told: str) -> None:
     """Options may come before the verb, and messages have the student's words."""
-    fault = judge.carried_out(scene_of("wiki", 7)).fault(answer)
+    fault = repairs.RankedJudges.of(scene_of("wiki", 7)).is_accepted.fault(answer)
     assert told in fault if told else not fault
 
 
 def test_a_repair_may_read_events() -> None:
     """Commands that read events work as in the student's notebook."""
-    assert not judge.carried_out(judge.stuck(seed=4)).fault("kubectl get events")
+    judges = repairs.RankedJudges.of(scene_of("wiki", 7))
+    assert not judges.is_accepted.fault("kubectl get events")
 
 
 def scene_of(app: str, version: int) -> dict[str, Any]:
@@ -289,11 +278,12 @@ def scene_of(app: str, version: int) -> dict[str, Any]:
         "nodes": 1,
         "files": files,
         "lines": lines,
+        "manifest": text,
     }
 
 
 def test_students_with_equal_answers_share_a_simulation(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Names, versions, seeds, comments and prompts do not matter. Messages have the student's own
+    """Names, versions, comments and prompts do not matter. Messages have the student's own
     names.
     """
     begun: list[str] = []
@@ -304,12 +294,13 @@ def test_students_with_equal_answers_share_a_simulation(monkeypatch: pytest.Monk
         return begin(given, **how)
 
     monkeypatch.setattr(clusters.GivenCluster, "begin", counted)
-    wiki, mail = scene_of("wiki", 7), scene_of("mail", 3)
-    assert not judge.runs(wiki, seed=0).fault("kubectl rollout resume deployment/wiki")
-    assert not judge.loses_nothing(mail, seed=5).fault("# me\n$ rollout resume deployment/mail")
+    wiki = repairs.RankedJudges.of(scene_of("wiki", 7))
+    mail = repairs.RankedJudges.of(scene_of("mail", 3))
+    assert not wiki.finishes.fault("kubectl rollout resume deployment/wiki")
+    assert not mail.is_unnoticed.fault("# me\n$ rollout resume deployment/mail")
     assert len(begun) == 1
-    for app, scene in (("wiki", wiki), ("mail", mail)):
-        told = judge.carried_out(scene).fault(f"rollout resume deployment/{app}\n" * 2)
+    for app, judges in (("wiki", wiki), ("mail", mail)):
+        told = judges.is_accepted.fault(f"rollout resume deployment/{app}\n" * 2)
         assert f'"{app}" is not paused' in told
     assert len(begun) == 2
 
@@ -342,7 +333,7 @@ def test_a_shared_simulation_gives_the_same_verdict(
 
 def test_the_right_idea_earns_more_than_a_forbidden_shortcut() -> None:
     """With a surge, the ReplicaSet runs into the quota again, and its back-off is too long."""
-    scene = judge.stuck(seed=2)
+    scene = judge.stuck_at_quota(seed=2)
     patch = """patch deployment %s -p '{"spec": {"strategy": {"rollingUpdate": {%s}}}}'"""
     answers = {
         patch % (scene["app"], '"maxSurge": 0, "maxUnavailable": 2'): 10,

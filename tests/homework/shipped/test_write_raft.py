@@ -28,14 +28,6 @@ def test_misconceptions_lose_exactly_their_points() -> None:
     assert lost == {**votes[1], **stores[1]}
 
 
-def test_the_edition_of_0_3_0_has_the_same_judge() -> None:
-    """Its dicts still work, and a follower that never commits no longer gets all points."""
-    earlier = Classroom("earlier/0.3.0/write_raft")
-    never = changed(earlier.reference["q2"], 'request["leader_commit"]', "0")
-    questions = earlier.mark({"q2": never}).questions
-    assert [sum(check.points for check in one.checks) for one in questions[:2]] == [12, 3]
-
-
 def test_feedback_has_the_call_and_a_run() -> None:
     """The table is small enough to be kept with the result, which feedback needs to draw it."""
     table = append_answers(**defined(changed(APPEND, CONFLICTS, "True")))

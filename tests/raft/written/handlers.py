@@ -186,17 +186,6 @@ def on_request_vote(me, args):
             return True
     return False
 """,
-    "dicts of release 0.3.0": """
-def on_request_vote(server, request):
-    if request.get("term") < server["current_term"]:
-        return False
-    mine = (server["log"][-1], len(server["log"]) - 1)
-    is_new = (request["last_log_term"], request["last_log_index"]) >= mine
-    if is_new and server["voted_for"] in (None, request["candidate_id"]):
-        server.update(voted_for=request["candidate_id"])
-        return True
-    return False
-""",
     "step 5 word for word": APPEND.replace(
         f"server.commit_index = {COMMITS}",
         "if request.leader_commit > server.commit_index:\n"

@@ -19,7 +19,7 @@ COMPARE = (
 
 def checks(handbook: Mapping[str, Any], *, more: int = 0) -> list[Criterion]:
     """Return the checks of a session. Each application needs `more` Pods than its handbook says."""
-    shop = {**handbook, "more": more, "is_exact": True}
+    shop = {**handbook, "more": more}
     labels = [(f"the {en} application answers", f"第{zh}个应用有回答") for en, zh in ORDINALS]
     room = Criterion(
         ("there is room for Pods", "集群容得下 Pod"),

@@ -102,14 +102,9 @@ def replay_repair(
     apps: tuple[App, ...],
     language_code: str,  # noqa: ARG001  # the sentences are in that language
     extra_replicas: int = 0,
-    *,
-    is_exact: bool = False,
 ) -> Repair | str:
     """Replay a session and return the result, or a message if the session cannot be replayed. In a
     variant of the homework, each application needs more Pods than the handbook says.
-
-    Editions up to 0.4.0 are not exact: they accept any CPU request, extra Pods, data that is not
-    mounted, and a deleted claim that is still in use.
     """
     lines = read(text)
     if isinstance(lines, str):
@@ -127,7 +122,7 @@ def replay_repair(
             last_us = line.at_us
             if _send_line(live, line):
                 changed_us.append(live.now_us)
-                for name in _find_damaged_objects(before, _list_objects(live), is_exact=True):
+                for name in _find_damaged_objects(before, _list_objects(live)):
                     damaged_us.setdefault(name, live.now_us)
         desired = [app._replace(replicas=app.replicas + extra_replicas) for app in shop.apps]
         outages = _find_outages(live, desired)
@@ -135,10 +130,8 @@ def replay_repair(
         return str(error)
     after = _list_objects(live)
     working = [index for index, outage in enumerate(outages) if not outage]
-    deviations = {
-        index: _describe_deviation(desired[index], after) for index in working if is_exact
-    }
-    damaged = _find_damaged_objects(before, after, is_exact=is_exact)
+    deviations = {index: _describe_deviation(desired[index], after) for index in working}
+    damaged = _find_damaged_objects(before, after)
     replaced = next((name for name in damaged if not _is_protected(name)), "")
     harmed = next(filter(_is_protected, damaged), "")
     return Repair(
@@ -195,16 +188,14 @@ def _is_protected(name: str) -> bool:
     return name.endswith(f" {NEIGHBOR_APP}") or name.startswith("PersistentVolumeClaim ")
 
 
-def _find_damaged_objects(
-    before: dict[str, Any], after: dict[str, Any], *, is_exact: bool
-) -> list[str]:
+def _find_damaged_objects(before: dict[str, Any], after: dict[str, Any]) -> list[str]:
     """Return the objects that were deleted, and the protected ones that have changed."""
 
     def is_damaged(name: str, old: Any, new: Any) -> bool:
         if new is None or new.metadata.uid != old.metadata.uid:
             return True
         # A finalizer keeps a deleted claim, but only until its last Pod is gone.
-        if is_exact and new.metadata.deletion_timestamp is not None:
+        if new.metadata.deletion_timestamp is not None:
             return True
         return _is_protected(name) and new is not old and plain(new)["spec"] != plain(old)["spec"]
 
@@ -339,7 +330,6 @@ class Session(Judge):
         self.question = question
         self.more = given.get("more", 0)
         """The number of Pods that a variant adds to the handbook's, for each application."""
-        self.is_exact = given.get("is_exact", False)
         self.moment_us = moment_us
 
     def fault(self, value: Any) -> str:
@@ -371,9 +361,7 @@ class Session(Judge):
         return page_part(replace(film, start=next(commands, len(film.frames) - 1)))
 
     def _replay_session(self, text: str) -> Repair | str:
-        return replay_repair(
-            text, self.seed, self.apps, language(), self.more, is_exact=self.is_exact
-        )
+        return replay_repair(text, self.seed, self.apps, language(), self.more)
 
 
 def serves(given: Mapping[str, Any], place: int) -> Judge:

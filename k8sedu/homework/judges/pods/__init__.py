@@ -6,11 +6,10 @@ Read the files in this order:
 1. `scenes` - the Pods that are generated for a student
 2. `probes` - a rollout, and programs that start slowly, are busy, or hang
 3. `outputs` - what `kubectl get pods` prints, and what could cause that output
-4. `sizes` - requests and limits, on a node with as many Pods as the requests allow
-5. `pictures` and `exams` - what the notebook shows and checks
+4. `pictures` and `exams` - what the notebook shows and checks
 """
 
-from k8sedu.homework.judges.pods.outputs import explains, is_the_cause, tell, watched
+from k8sedu.homework.judges.pods.outputs import tell, watched
 from k8sedu.homework.judges.pods.probes import (
     loses_no_request,
     restarts_the_hung,
@@ -18,21 +17,15 @@ from k8sedu.homework.judges.pods.probes import (
     spares_the_busy,
     waits_for_a_start,
 )
-from k8sedu.homework.judges.pods.scenes import slow
-from k8sedu.homework.judges.pods.sizes import another, measure, runs_to_the_end, stops_a_leak
+from k8sedu.homework.judges.pods.scenes import measure, slow
 
 __all__ = [
-    "another",
-    "explains",
-    "is_the_cause",
     "loses_no_request",
     "measure",
     "restarts_the_hung",
-    "runs_to_the_end",
     "sets_probes",
     "slow",
     "spares_the_busy",
-    "stops_a_leak",
     "tell",
     "waits_for_a_start",
     "watched",

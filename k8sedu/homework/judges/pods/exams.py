@@ -1,7 +1,7 @@
 """The checks of the homework on Pods.
 
 Requests and limits are compared with what an application uses, because a simulation for each input
-would be slow. Tests confirm on the nodes of `sizes` that all amounts within these bounds work.
+would be slow. Tests confirm on simulated nodes that all amounts within these bounds work.
 """
 
 from collections.abc import Mapping, Sequence
@@ -16,12 +16,13 @@ from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
 from k8sedu.homework.judges.pictures import YOURS, Picture, side_by_side
 from k8sedu.homework.judges.pods import outputs, probes
 from k8sedu.homework.judges.pods.pictures import memory_lane
-from k8sedu.homework.judges.pods.sizes import SPARE
 from k8sedu.homework.judges.timelines import draw_curve
 from k8sedu.kube.api.quantity import Quantity, QuantityError
 from k8sedu.language import Words, say
 
 ORDINALS = {"first": "一", "second": "二", "third": "三", "fourth": "四", "fifth": "五"}
+SPARE = 1.15
+"""The largest right request, relative to what a Pod needs."""
 
 
 def probe_checks(scene: Mapping[str, Any]) -> list[Criterion]:
@@ -39,7 +40,7 @@ def probe_checks(scene: Mapping[str, Any]) -> list[Criterion]:
         ),
         Criterion(
             ("a hung application is restarted, a busy one is not", "卡死的重启，忙的不重启"),
-            probes.restarts_the_hung(scene, seed=probes.DAY_SEED, with_any_timing=True),
+            probes.restarts_the_hung(scene, seed=probes.DAY_SEED),
             (
                 "the first liveness check can fail at once, or a whole period later",
                 "存活探针的第一次失败可能马上发生，也可能晚一个周期",
@@ -78,7 +79,7 @@ def cause_checks(scene: Mapping[str, Any], *, is_changed: bool = False) -> list[
         )
     criteria = []
     for index, (english, chinese) in enumerate(ORDINALS.items()):
-        judge = outputs.Explains(scene, index, is_changed=is_changed, is_strict=True)
+        judge = outputs.Explains(scene, index, is_changed=is_changed)
         criteria.append(
             Criterion((label.en.format(english), label.zh.format(chinese)), judge, hint)
         )

@@ -227,18 +227,12 @@ class Explains(Judge):
 
     draws_right_answers = False
 
-    def __init__(
-        self, scene: Mapping[str, Any], place: int, *, is_changed: bool, is_strict: bool = False
-    ) -> None:
+    def __init__(self, scene: Mapping[str, Any], place: int, *, is_changed: bool) -> None:
         self.scene = scene
         self.place = place
         """The index of the Pod that this judge checks."""
         self.is_changed = is_changed
         """True if the cause is also tested with the settings of `vary_pod_settings`."""
-        self.is_strict = is_strict
-        """False in editions up to 0.4.0, which accept any output that is `MAX_MISSING_LINES` lines
-        short, but no comments.
-        """
 
     def fault(self, value: Any) -> str:
         """Read the causes, run the Pods, and compare the output for one Pod."""
@@ -284,12 +278,12 @@ class Explains(Judge):
 
     def _read_causes(self, value: Any) -> Any:
         text = text_of(value)
-        return COMMENT.sub("", text) if self.is_strict and type(text) is str else text
+        return COMMENT.sub("", text) if type(text) is str else text
 
     def _allow_missing_lines(self, actual: tuple[Line, ...], expected: tuple[Line, ...]) -> int:
         # Only the backoff is random, so no line may be missing before the first restart.
         has_restart = actual[-1].has_restarted and expected[-1].has_restarted
-        return MAX_MISSING_LINES if has_restart or not self.is_strict else 0
+        return MAX_MISSING_LINES if has_restart else 0
 
     def _simulate_outputs(self, value: str) -> Iterator[list[tuple[Line, ...]]]:
         """Yield the output with the answer's cause and with the true one, for each setting."""
@@ -339,15 +333,3 @@ def _run_both(
     manifest_text, *causes = normalize_names(texts, names) or texts
     runs = (simulate_watch_output(manifest_text, cause, duration_s) for cause in causes)
     return [next(iter(run.values())) for run in runs]
-
-
-def explains(scene: Mapping[str, Any], place: int) -> Judge:
-    """Return a judge that checks whether kubectl prints the same output with this cause."""
-    return Explains(scene, place, is_changed=False)
-
-
-def is_the_cause(scene: Mapping[str, Any], place: int) -> Judge:
-    """Return a judge that checks whether the cause also gives the same output if the Pod has
-    different settings.
-    """
-    return Explains(scene, place, is_changed=True)

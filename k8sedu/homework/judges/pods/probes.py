@@ -42,8 +42,6 @@ MAY_CHANGE = tuple(f"spec.template.spec.containers[].{name}" for name in PROBES)
 _DEFAULT_PERIOD_S = 10
 _DEFAULT_TIMEOUT_S = 1
 _DEFAULT_FAILURE_THRESHOLD = 3
-REST_S = 25
-"""Time for which a Pod serves requests before the first disruption, in seconds."""
 UNREADY_S = 3
 """Time within which a busy Pod must stop receiving requests."""
 SPARE_S = 12
@@ -353,17 +351,15 @@ class Day(NamedTuple):
         return ""
 
 
-def restarts_the_hung(
-    scene: Mapping[str, Any], *, seed: int, with_any_timing: bool = False
-) -> Judge:
+def restarts_the_hung(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether a busy program survives, and a program that hangs is
-    restarted soon. Editions up to 0.4.0 accept a probe that checks at the right moments by luck.
+    restarted soon, at whichever moments the probe checks.
     """
     day = Day.of(scene, seed)
 
     def find_fault(pod: str) -> str:
         fault = day.fault(day.live(pod, scene, seed))
-        return fault or (_check_worst_case_timing(pod, scene) if with_any_timing else "")
+        return fault or _check_worst_case_timing(pod, scene)
 
     return _build_pod_judge(scene, find_fault, lambda pod: day.draw(pod, scene, seed))
 

@@ -130,3 +130,16 @@ def program(*, seed: int) -> dict[str, Any]:
         "lasts_s": 60 * random.randrange(4, 11),
         "copies": random.randrange(3, 6),
     }
+
+
+def measure(*, seed: int) -> dict[str, Any]:
+    """Return the measurements of a program, taken every ten seconds: [second, CPU in millicores,
+    memory in MiB]. The program runs for `lasts` seconds.
+    """
+    task = program(seed=seed)
+    growth = task["grows_ki_per_s"]
+    measured = [
+        [second, task["cpu_milli"], round(task["memory_mi"] + growth * second / 1024, 1)]
+        for second in range(10, 61, 10)
+    ]
+    return {"measured": measured, "lasts": task["lasts_s"], "seed": seed}

@@ -35,5 +35,4 @@ if TYPE_CHECKING:
     from k8sedu.homework.judges.scaling.scenes import shop as shop
     from k8sedu.homework.judges.workloads.clusters import tell as tell
 
-# This also keeps the function `daemons` when a program imports that module by its older path.
 attach(__name__)

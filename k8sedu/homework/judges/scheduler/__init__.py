@@ -5,8 +5,7 @@ Read the files in this order:
 
 1. `clusters` - nodes and Pods as plain values; why a node is rejected, the message of the event,
    and the zones that a constraint allows
-2. `columns` - the results of a filter, a score and a normalizer; which node the scheduler chooses
-   with a student's score in its profile
+2. `columns` - the results of a filter, a score and a normalizer
 3. `manifests` - repaired and written manifests, scheduled on the given cluster and on clusters that
    students have not seen
 4. `scenes` - the clusters that are generated for a student
@@ -20,7 +19,6 @@ from k8sedu.homework.judges.scheduler.columns import (
     normalized,
     passes,
     scores,
-    takes,
 )
 from k8sedu.homework.judges.scheduler.manifests import lands, runs, wishes_only
 from k8sedu.homework.judges.scheduler.scenes import following, nodes_in, pending, spreading
@@ -41,6 +39,5 @@ __all__ = [
     "runs",
     "scores",
     "spreading",
-    "takes",
     "wishes_only",
 ]

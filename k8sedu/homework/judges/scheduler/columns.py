@@ -1,10 +1,7 @@
-"""Plugins that work on columns: what a filter, a score and a normalizer must return, and which node
-the scheduler then chooses.
+"""Plugins that work on columns: what a filter, a score and a normalizer must return.
 
 A student's plugin receives columns as lists, and returns a column. The expected numbers come from
 kube-scheduler's own plugin, NodeResourcesFit with the strategy MostAllocated, on the same nodes.
-One judge adds the student's column to the default profile as a plugin, and checks which node the
-model chooses.
 
 >>> nodes = {
 ...     "name": ["n1", "n2"],
@@ -32,13 +29,12 @@ from typing import Any
 
 import numpy as np
 
-from k8sedu.homework.assignment.judging import Judge, JudgeError, shown
+from k8sedu.homework.assignment.judging import JudgeError
 from k8sedu.kube import scheduler
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.plugins.normalizing import scale_scores
-from k8sedu.language import Words, plural
 
 type Columns = Mapping[str, Sequence[Any]]
 """`name`, `gpus`, `gpus_used`, `model`, `cpu`, `cpu_used`: lists with one item per node; cores are
@@ -53,8 +49,6 @@ type GpuRequest = Mapping[str, Any]
 GPU = "nvidia.com/gpu"
 WEIGHTS = {GPU: 3, "cpu": 1}
 TRIES = 5_000
-WEIGHT = 20
-"""The weight of a student's score in the profile."""
 MARGIN = 10
 """The minimum lead of the best node's score. All other plugins together give less than 200."""
 
@@ -93,64 +87,6 @@ def normalized(found: Sequence[int], reverse: bool) -> list[int]:  # noqa: FBT00
     ([33, 66, 100], [100, 100])
     """
     return [int(score) for score in scale_scores(np.array(found, dtype=np.int64), reverse=reverse)]
-
-
-def takes(asked: GpuRequest, nodes: Columns, *, weight: int = WEIGHT) -> Judge:
-    """Return a judge that adds the answer to the default profile as a score, and checks that the
-    scheduler chooses the same node as with the correct scores.
-    """
-    return Takes(asked, nodes, weight)
-
-
-class Takes(Judge):
-    """Adds a student's column of scores to the profile as a plugin, and lets the model choose a
-    node.
-    """
-
-    def __init__(self, asked: GpuRequest, nodes: Columns, weight: int) -> None:
-        self.asked = asked
-        self.nodes = nodes
-        self.weight = weight
-
-    def fault(self, value: Any) -> str:
-        """Schedule the Pod with the student's scores, and compare the chosen node with the correct
-        one.
-        """
-        count = len(self.nodes["name"])
-        if type(value) is not list or [type(item) for item in value] != [int] * count:
-            text = f"expected a list of {plural(count, 'whole number')}"
-            return Words(
-                f"gave {shown(value)}, {text}",
-                f"给出 {shown(value)}，应为 {count} 个整数的列表",
-            ).in_()
-        if not all(0 <= item <= 100 for item in value):
-            return Words(
-                f"gave {shown(value)}, expected numbers from 0 to 100",
-                f"给出 {shown(value)}，应为 0 到 100 的数",
-            ).in_()
-        actual = self._schedule_with_scores(value).node
-        expected = self._schedule_with_scores(scores(self.asked, self.nodes)).node
-        if actual == expected:
-            return ""
-        return Words(
-            f"sends the Pod to {actual} instead of {expected}",
-            f"把 Pod 送到 {actual}，应为 {expected}",
-        ).in_()
-
-    def picture(self, value: Any) -> str:
-        """Return the Pod's scheduling cycle as a film, in which the answer is one of the scores."""
-        return film(self._schedule_with_scores(value))
-
-    def _schedule_with_scores(self, column: list[int]) -> Explanation:
-        score_by_node = dict(zip(self.nodes["name"], column, strict=True))
-        plugin = scheduler.score_plugin("Yours", weight=self.weight)(
-            lambda _, nodes: np.array([score_by_node[name] for name in nodes.names])
-        )
-        return scheduler.explain(
-            _build_pod(self.asked),
-            _build_cluster(self.nodes),
-            scheduler.default_profile().with_plugin(plugin),
-        )
 
 
 def film(explanation: Explanation) -> str:

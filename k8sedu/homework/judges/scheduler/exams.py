@@ -12,7 +12,7 @@ from typing import Any
 
 from k8sedu.homework.assignment.checking import Criterion
 from k8sedu.homework.assignment.judging import any_order
-from k8sedu.homework.judges.examiner import Arguments, Exam, PublishedExam, Rule
+from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
 from k8sedu.homework.judges.pictures import draw_beside
 from k8sedu.homework.judges.scheduler import pictures
 from k8sedu.homework.judges.scheduler.clusters import allowed, message, reasons
@@ -24,7 +24,6 @@ from k8sedu.kube.scheduler.builders import ZONE
 EFFECTS = ("NoSchedule", "NoExecute", "PreferNoSchedule")
 MODELS = ("T4", "A10", "A100")
 SHORTAGES = ("Too many pods", "Insufficient cpu", "Insufficient memory")
-TOLERATIONS = ("taints, fields", "taints, fields, exists")
 ALL_FILTERS = "cordon, soft taints, labels, room"
 
 
@@ -71,7 +70,7 @@ def _generate_tolerations(
         fields["operator"] = random.choice(("Equal", ""))
     tolerations = [{name: value for name, value in fields.items() if value}]
     # A toleration of the same key that does not match must not end the search.
-    if "twice" in topics and random.random() < 0.5:
+    if "exists" not in topics and random.random() < 0.5:
         tolerations.append(taint | {"value": "c"})
     return tolerations
 
@@ -100,10 +99,16 @@ def _exercises_rule(topics: str, pod: Mapping[str, Any], node: Mapping[str, Any]
     return is_exercised[topics]
 
 
-REASONS = PublishedExam(
+REASONS = Exam(
     lambda pod, node: any_order(reasons(pod, node)),
     {
-        topics: Rule(label, partial(_generate_pod_and_node, topics=topics), hint, weight)
+        topics: Rule(
+            label,
+            partial(_generate_pod_and_node, topics=topics),
+            hint,
+            weight,
+            exercises=partial(_exercises_rule, topics),
+        )
         for topics, label, hint, weight in (
             (
                 "room",
@@ -151,15 +156,6 @@ REASONS = PublishedExam(
     },
     draw_beside(reasons, pictures.draw_reasons),
     count=32,
-    exercises={
-        topics: partial(_exercises_rule, topics)
-        for topics in ("room", "labels", "soft taints", *TOLERATIONS, ALL_FILTERS)
-    },
-    corrections={
-        "taints, fields": {
-            "generate": partial(_generate_pod_and_node, topics="taints, fields, twice")
-        }
-    },
 )
 
 
@@ -188,7 +184,7 @@ def _has_large_count(rejections: Mapping[str, Sequence[str]]) -> bool:
     return max(Counter(map(tuple, rejections.values())).values()) >= 10
 
 
-MESSAGE = PublishedExam(
+MESSAGE = Exam(
     lambda found: message(found),  # noqa: PLW0108  # students see the name of the argument
     {
         "one": Rule(
@@ -201,18 +197,19 @@ MESSAGE = PublishedExam(
             partial(_generate_rejections, nodes=5, max_reasons=3),
             ("a node counts once for each of its reasons", "节点的每条原因各计一次"),
             applies=_has_several_reasons,
+            exercises=_has_several_reasons,
         ),
         "many": Rule(
             ("counts with two digits", "两位数的计数"),
             partial(_generate_rejections, nodes=14, max_reasons=1),
             ("numbers and strings sort differently", "数字和文本的排序不同"),
             applies=_has_large_count,
+            exercises=_has_large_count,
         ),
     },
     pictures.draw_message,
     _remove_one_node,
     count=8,
-    exercises={"several": _has_several_reasons, "many": _has_large_count},
 )
 
 
@@ -253,7 +250,7 @@ def _remove_one_row(pod: GpuRequest, nodes: Columns) -> Iterator[Arguments]:
 
 
 NO_GPUS = ("a Pod without GPUs", "不要 GPU 的 Pod")
-PASSES = PublishedExam(
+PASSES = Exam(
     lambda pod, nodes: passes(pod, nodes),  # noqa: PLW0108  # as in MESSAGE
     {
         "free": Rule(
@@ -261,26 +258,24 @@ PASSES = PublishedExam(
             _generate_gpu_nodes,
             ("a Pod may take the last free ones, of any model", "最后几个空闲的也可以用，型号不限"),
             weight=2,
+            exercises=lambda pod, _: pod["gpus"],
         ),
         "model": Rule(
             ("the right model", "型号符合"),
             partial(_generate_gpu_nodes, models=2),
             ("enough free GPUs of any listed model", "列出的任一型号有足够的空闲即可"),
             weight=2,
+            exercises=lambda pod, _: pod["models"],
         ),
         "none": Rule(
             NO_GPUS,
             partial(_generate_gpu_nodes, has_gpus=False),
             ("which nodes have no GPUs at all?", "哪些节点根本没有 GPU？"),
+            exercises=lambda pod, _: not pod["gpus"],
         ),
     },
     draw_beside(passes, pictures.draw_column),
     _remove_one_row,
-    exercises={
-        "free": lambda pod, _: pod["gpus"],
-        "model": lambda pod, _: pod["models"],
-        "none": lambda pod, _: not pod["gpus"],
-    },
 )
 SCORE = Exam(
     lambda pod, nodes: scores(pod, nodes),  # noqa: PLW0108  # as in MESSAGE
@@ -310,7 +305,7 @@ def _generate_counts(random: Random, *, reverse: bool) -> Arguments:
     return [random.randint(0, 9) for _ in range(4)], reverse
 
 
-NORMALIZE = PublishedExam(
+NORMALIZE = Exam(
     lambda scores, reverse: normalized(scores, reverse),  # noqa: PLW0108  # as in MESSAGE
     {
         "plain": Rule(
@@ -324,16 +319,17 @@ NORMALIZE = PublishedExam(
             partial(_generate_counts, reverse=True),
             ("round before you subtract", "先取整，再相减"),
             applies=lambda counts, _: any(counts),
+            exercises=lambda _, reverse: reverse,
         ),
         "zero": Rule(
             ("counts of 0", "个数为 0"),
             lambda random: ([0, random.randint(0, 99), 0], random.random() < 0.5),
             ("with reverse, 0 is the best count", "reverse 时 0 最好"),
             applies=lambda counts, _: 0 in counts,
+            exercises=lambda counts, _: 0 in counts,
         ),
     },
     draw_beside(normalized, pictures.draw_normalized),
-    exercises={"reverse": lambda _, reverse: reverse, "zero": lambda counts, _: 0 in counts},
 )
 
 
@@ -350,7 +346,7 @@ def _generate_zones(
     return counts, random.randint(1, 2), matches, 1
 
 
-ALLOWED = PublishedExam(
+ALLOWED = Exam(
     allowed,
     {
         "skew": Rule(
@@ -366,20 +362,18 @@ ALLOWED = PublishedExam(
             ("a Pod that does not match the selector", "不符合选择算符的 Pod"),
             partial(_generate_zones, matches=False),
             ("it does not change the count of a zone", "它不改变可用区的计数"),
+            exercises=lambda _counts, _skew, matches, _domains: not matches,
         ),
         "domains": Rule(
             ("the minimum number of zones", "可用区的最少个数"),
             partial(_generate_zones, has_minimum=True),
             ("measure from 0 only if there are fewer zones", "只有可用区更少时才从 0 量起"),
             weight=2,
+            exercises=lambda _counts, _skew, _matches, domains: domains > 1,
         ),
     },
     draw_beside(allowed, pictures.draw_zones),
     count=12,
-    exercises={
-        "other": lambda _counts, _skew, matches, _domains: not matches,
-        "domains": lambda _counts, _skew, _matches, domains: domains > 1,
-    },
 )
 
 

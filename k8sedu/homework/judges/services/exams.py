@@ -6,12 +6,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
 from random import Random
-from typing import Any
+from typing import Any, Literal
 
 from k8sedu.homework.assignment.checking import Criterion
 from k8sedu.homework.assignment.judging import Judge, close_to
 from k8sedu.homework.judges.among import among
-from k8sedu.homework.judges.examiner import Arguments, Exam, PublishedExam, Rule
+from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
 from k8sedu.homework.judges.pictures import Illustrated, draw_beside
 from k8sedu.homework.judges.services import pictures, walks
 from k8sedu.homework.judges.services.chances import near, probabilities, rules_asked, shares
@@ -57,7 +57,7 @@ def _generate_stray_packet(random: Random) -> Arguments:
     return rules, [source, destination, port], draws
 
 
-WALK = PublishedExam(
+WALK = Exam(
     lambda rules, packet, draws: walks.walk(_manifest_of(rules), "node-1", packet, draws),
     {
         "service": Rule(
@@ -74,6 +74,7 @@ WALK = PublishedExam(
                 "每个概率用掉下一个数，这个数必须更小",
             ),
             3,
+            exercises=lambda rules, *_: "probability" in str(rules),
         ),
         "marks": Rule(
             ("a marked packet continues", "打了标记的数据包继续前进"),
@@ -87,16 +88,13 @@ WALK = PublishedExam(
                 "列出到 KUBE-MARK-MASQ 的跳转，再从这条链返回",
             ),
             2,
+            exercises=lambda _rules, packet, _draws: packet[0] not in CLIENTS,
         ),
     },
     lambda yours, rules, *arguments: pictures.draw_wrong_turn(
         yours, _manifest_of(rules), *arguments
     ),
     shrink=lambda *_: iter(()),  # the smallest cluster is among the generated ones
-    exercises={
-        "draws": lambda rules, *_: "probability" in str(rules),
-        "marks": lambda _rules, packet, _draws: packet[0] not in CLIENTS,
-    },
 )
 
 LABELS = {"app": "web", "tier": "front"}
@@ -140,14 +138,27 @@ def _generate_service_and_pods(random: Random, topics: str) -> Arguments:
     ]
 
 
-def _has_change(topic: str, _: object, pods: Sequence[Mapping[str, Any]]) -> bool:
-    return any(change.items() <= pod.items() for change in POD_CHANGES[topic] for pod in pods)
+def _exercises_rule(
+    topics: str, service: Mapping[str, Any], pods: Sequence[Mapping[str, Any]]
+) -> bool:
+    """Return True if the endpoints depend on the rule about these topics."""
+    if "publish" in topics:
+        return bool(service["publishNotReadyAddresses"])
+    if topics == "ports":
+        return bool(service["targetPort"] != 8080)
+    return any(change.items() <= pod.items() for change in POD_CHANGES[topics] for pod in pods)
 
 
-ENDPOINTS = PublishedExam(
+ENDPOINTS = Exam(
     ready,
     {
-        topics: Rule(label, partial(_generate_service_and_pods, topics=topics), hint, weight)
+        topics: Rule(
+            label,
+            partial(_generate_service_and_pods, topics=topics),
+            hint,
+            weight,
+            exercises=partial(_exercises_rule, topics),
+        )
         for topics, label, hint, weight in (
             (
                 "labels",
@@ -192,11 +203,6 @@ ENDPOINTS = PublishedExam(
     },
     draw_beside(ready, pictures.draw_endpoints),
     count=12,
-    exercises={
-        **{topic: partial(_has_change, topic) for topic in ("labels", "ready", "ended")},
-        "ports": lambda service, _: service["targetPort"] != 8080,
-        "publish, labels, ready, ended": lambda service, _: service["publishNotReadyAddresses"],
-    },
 )
 
 
@@ -227,7 +233,7 @@ PROBABILITIES = Exam(
     _shrink_chain,
     count=8,
 )
-SHARES = PublishedExam(
+SHARES = Exam(
     lambda probabilities: near(shares(probabilities)),
     {
         "one": Rule(
@@ -244,10 +250,10 @@ SHARES = PublishedExam(
             ),
             3,
             lambda numbers: len(numbers) > 1,
+            exercises=lambda numbers: len(numbers) > 1,
         ),
     },
     draw_beside(shares, pictures.draw_shares),
-    exercises={"more": lambda numbers: len(numbers) > 1},
 )
 RULES_ASKED = Exam(
     lambda count: close_to(round(rules_asked(count), 3), within=1e-3),
@@ -297,13 +303,13 @@ def sender_judge(given: Mapping[str, Any], letter: str) -> Judge:
     )
 
 
-def repair_checks(scene: Mapping[str, Any], *, revised: bool = False) -> list[Criterion]:
-    """Return the visible checks of the repaired Service. In the `revised` ones, a wrong port does
-    not fail the checks of the selector, as it does in the edition of 0.5.0.
+def repair_checks(scene: Mapping[str, Any], *, revised: Literal[True] = True) -> list[Criterion]:  # noqa: ARG001
+    """Return the visible checks of the repaired Service. A wrong port does not fail the checks of
+    the selector. The notebook passes `revised`, which selects nothing (see `Exam.revised`).
     """
     app = scene["app"]
     judge = partial(answers, scene["manifest"], scene["around"])
-    selects = partial(judge, ignores_port=revised)
+    selects = partial(judge, ignores_port=True)
     form = Criterion(
         ("only selector and target port are changed", "只改了选择算符和目标端口"),
         selects_only(scene["manifest"]),

@@ -12,14 +12,8 @@ Read the files in this order:
 """
 
 from k8sedu.homework.judges.workloads.clusters import tell
-from k8sedu.homework.judges.workloads.repairs import (
-    carried_out,
-    leaves_the_rest,
-    loses_nothing,
-    runs,
-)
 from k8sedu.homework.judges.workloads.rollouts import limits, sizes
-from k8sedu.homework.judges.workloads.scenes import hurry, rollout, stuck, stuck_at_quota
+from k8sedu.homework.judges.workloads.scenes import hurry, rollout, stuck_at_quota
 from k8sedu.homework.judges.workloads.strategies import (
     answers_everybody,
     costs_little,
@@ -32,20 +26,15 @@ from k8sedu.homework.judges.workloads.strategies import (
 
 __all__ = [
     "answers_everybody",
-    "carried_out",
     "costs_little",
     "has_enough",
     "hurry",
     "is_done_in_time",
-    "leaves_the_rest",
     "limits",
-    "loses_nothing",
     "rollout",
-    "runs",
     "sets_only",
     "sizes",
     "stops_a_bad_version",
-    "stuck",
     "stuck_at_quota",
     "tell",
     "trial",

@@ -156,34 +156,6 @@ def ranked_repair_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     ]
 
 
-def repair_checks(scene: Mapping[str, Any]) -> list[Criterion]:
-    """Return the checks of a stuck rollout's repair in the editions up to 0.8.0."""
-    return [
-        Criterion(("kubectl can do it", "kubectl 做得到"), repairs.carried_out(scene), weight=0),
-        Criterion(
-            ("all Pods run the image", "所有 Pod 都运行这个镜像"),
-            repairs.runs(scene, seed=0),
-            (
-                "which Pod is missing or not ready, and which component says why?",
-                "哪个 Pod 不存在或没有就绪？哪个组件说明了原因？",
-            ),
-            4,
-        ),
-        Criterion(
-            ("everything else is unchanged", "其余保持原样"),
-            repairs.leaves_the_rest(scene, seed=0),
-            ("finish the rollout with the room that you have", "要在现有的空间里完成发布"),
-            3,
-        ),
-        Criterion(
-            ("no user has noticed anything", "没有人察觉"),
-            repairs.loses_nothing(scene, seed=0),
-            ("old Pods must answer until new ones do", "新的 Pod 能回答之前，旧的要一直回答"),
-            3,
-        ),
-    ]
-
-
 def strategy_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     """Return the checks of a rollout's strategy."""
     return [

@@ -1,9 +1,5 @@
 """Test repairs, which are kubectl commands or a manifest, in a cluster with a stuck rollout.
 
-Up to 0.8.0, a repair earns points only if the desired version runs at the end. If it does, other
-judges check what else has changed, and whether requests were lost. Later editions have
-`RankedJudges`.
-
 Source: `k8sedu.kube.sim`.
 """
 
@@ -42,10 +38,10 @@ from k8sedu.trace import Frozen, Step, Trace
 
 LINES_MAX = 10
 CHARACTERS_MAX = 10_000
-END_S = 80
-"""Time at which the cluster is checked. The slowest repair that works takes half a minute."""
-PATIENT_END_S = 150
-"""The same time since 0.9.0. A repair that runs into the quota again waits out a back-off."""
+END_S = 150
+"""Time at which the cluster is checked. A repair that runs into the quota again waits out a
+back-off.
+"""
 FILE = "mended.yaml"
 EVENTS = re.compile(r"\bev(ents?)?\b")
 """Matches commands that read events. Only complete runs record events."""
@@ -63,17 +59,11 @@ class Case(NamedTuple):
     given: GivenCluster
     app: str
     image: str
-    seed: int
 
     @classmethod
-    def of(cls, scene: Mapping[str, Any], seed: int) -> Case:
+    def of(cls, scene: Mapping[str, Any]) -> Case:
         """Create the case from the student's parameters in `given`."""
-        return cls(GivenCluster.of(scene), scene["app"], scene["image"], seed)
-
-    @property
-    def end_s(self) -> int:
-        """Return the time at which the cluster is checked."""
-        return END_S
+        return cls(GivenCluster.of(scene), scene["app"], scene["image"])
 
     @property
     def names(self) -> dict[str, str]:
@@ -88,15 +78,6 @@ class Case(NamedTuple):
             f"{self.app}-{major_version}": f"{USUAL}-1",
             self.app: USUAL,
         }
-
-
-class PatientCase(Case):
-    """A case that is checked two minutes after the first line."""
-
-    @property
-    def end_s(self) -> int:
-        """Return the time at which the cluster is checked."""
-        return PATIENT_END_S
 
 
 class Repair(NamedTuple):
@@ -187,8 +168,8 @@ def _find_gap(trace: Trace, app: str) -> Step | None:
 def evaluate_repair(text: str, case: Case) -> Repair | str:
     """Run a student's repair and return the result, or a message if the repair cannot run.
 
-    Seeds only change delays by a few milliseconds. So with the usual names, equal answers have the
-    same result for all students, and each answer runs only once in each kind of cluster.
+    With the usual names, equal answers have the same result for all students, so each answer runs
+    only once.
     """
     answer, normalized_case, names = _normalize_names(text, case)
     result = _measure_repair(answer, normalized_case)
@@ -210,7 +191,7 @@ def _normalize_names(text: str, case: Case) -> tuple[str, Case, dict[str, str]]:
     if texts is None or cluster is None:
         return text, case, {}
     answer, image = texts
-    return answer, type(case)(cluster, USUAL, image, seed=0), names
+    return answer, Case(cluster, USUAL, image), names
 
 
 def _draw_repair(text: str, case: Case) -> str:
@@ -311,7 +292,7 @@ def _simulate_repair(
     """Return the run, or a message if the answer cannot run. `changes` receives the first
     unintended change after each command.
     """
-    live = case.given.begin(seed=case.seed, is_drawn=is_drawn, is_complete=is_complete)
+    live = case.given.begin(seed=0, is_drawn=is_drawn, is_complete=is_complete)
     live.go_on(parse_scenario_lines(case.given.lines), until_us=REPAIR_START_S * 1_000_000)
     before = read_protected_fields(live, case.app)
     lost_before = _count_lost_requests(live.cluster.recording.frame(), case.app)
@@ -326,7 +307,7 @@ def _simulate_repair(
             )
             if changes is not None:
                 changes.append(difference(before, read_protected_fields(live, case.app)))
-        run_within_limits(live, case.end_s)
+        run_within_limits(live, END_S)
     except TooMuchError as error:
         return str(error)
     changed = difference(before, read_protected_fields(live, case.app))
@@ -347,12 +328,12 @@ class RepairJudge(Judge):
 
     draws_right_answers = False
     draws_in_notebook = True
+    hint_needs_value = True
 
-    def __init__(self, case: Case, question: Callable[[Repair], str], template: str = "") -> None:
+    def __init__(self, case: Case, question: Callable[[Repair], str], template: str) -> None:
         self.case = case
         self.question = question
         self._blank_texts = ("", template.strip())
-        self.hint_needs_value = bool(template)  # earlier editions keep their feedback
 
     def fault(self, value: Any) -> str:
         """Read the answer, run it, check the property."""
@@ -384,11 +365,6 @@ class RepairJudge(Judge):
         return _draw_repair(value, self.case) if is_short else ""
 
 
-def carried_out(scene: Mapping[str, Any], *, seed: int = 0) -> Judge:
-    """Return a judge that checks whether kubectl can run every command."""
-    return RepairJudge(Case.of(scene, seed), _describe_refusal)
-
-
 def _describe_refusal(repair: Repair) -> str:
     if repair.refused:
         return choose_translation(f"is rejected: {repair.refused}", f"被拒绝：{repair.refused}")
@@ -415,42 +391,6 @@ def _describe_failed_rollout(repair: Repair, case: Case) -> str:
     )
 
 
-def runs(scene: Mapping[str, Any], *, seed: int) -> Judge:
-    """Return a judge that checks whether the rollout finishes, and all Pods run the desired
-    version.
-    """
-    case = Case.of(scene, seed)
-    return RepairJudge(case, lambda repair: _describe_failed_rollout(repair, case))
-
-
-def leaves_the_rest(scene: Mapping[str, Any], *, seed: int) -> Judge:
-    """Return a judge that checks whether the desired version runs, and the sizes, quotas and
-    neighbors are unchanged.
-    """
-    case = Case.of(scene, seed)
-
-    def find_fault(repair: Repair) -> str:
-        if fault := _describe_failed_rollout(repair, case):
-            return fault
-        if repair.changed:
-            return choose_translation(f"changes {repair.changed}", f"改动了 {repair.changed}")
-        return ""
-
-    return RepairJudge(case, find_fault)
-
-
-def loses_nothing(scene: Mapping[str, Any], *, seed: int) -> Judge:
-    """Return a judge that checks whether the desired version runs, and all requests were answered
-    during the repair. Terminating Pods may answer just long enough to hide a gap, but only in some
-    students' clusters, so a gap counts even if no request is lost.
-    """
-    case = Case.of(scene, seed)
-
-    return RepairJudge(
-        case, lambda repair: _describe_failed_rollout(repair, case) or _describe_outage(repair)
-    )
-
-
 def _describe_outage(repair: Repair) -> str:
     if repair.lost:
         return choose_translation(
@@ -464,7 +404,7 @@ def _describe_outage(repair: Repair) -> str:
 
 
 class RankedJudges(NamedTuple):
-    """The judges since 0.9.0. A forbidden change earns nothing, and a slow repair most points."""
+    """The judges of a repair. A forbidden change earns nothing, and a slow repair most points."""
 
     is_accepted: Judge
     moves_again: Judge
@@ -474,8 +414,8 @@ class RankedJudges(NamedTuple):
     @classmethod
     def of(cls, scene: Mapping[str, Any]) -> RankedJudges:
         """Create the judges from the student's parameters in `given`."""
-        case = PatientCase.of(scene, seed=0)
-        build_judge = partial(RepairJudge, case, template=scene.get("manifest", ""))
+        case = Case.of(scene)
+        build_judge = partial(RepairJudge, case, template=scene["manifest"])
 
         def find_standstill(repair: Repair) -> str:
             if repair.changed and repair.wanted is not None:

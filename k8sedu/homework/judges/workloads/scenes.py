@@ -1,20 +1,16 @@
 """Generate a cluster for each student: different names and numbers, but questions of the same
 difficulty.
 
->>> stuck(seed=3)["lines"][0]
-'at 0s apply -f feed.yaml'
+>>> stuck_at_quota(seed=3)["lines"][0]
+'at 0s apply -f blog.yaml'
 >>> sorted(hurry(seed=3))
 ['app', 'bad', 'cost', 'files', 'image', 'lines', 'manifest', 'nodes', 'ready', 'seconds']
 """
 
-import re
-from collections.abc import Callable, Sequence
+from functools import partial
 from math import ceil
 from random import Random
 from typing import Any
-
-type Reason = Callable[[str, int, str, str], dict[str, Any]]
-"""Takes an application, its replicas, and its old and new image, and returns a stuck cluster."""
 
 APPS = ("cart", "feed", "mail", "news", "shop", "wiki")
 MORE_APPS = (*APPS, "bank", "blog", "chat", "food", "game", "gift", "quiz", "taxi", "tour", "vote")
@@ -42,11 +38,6 @@ spec:
       containers:
       - name: {app}
         image: {image}
-"""
-REQUEST = """\
-        resources:
-          requests:
-            cpu: "1"
 """
 SERVICE = """\
 ---
@@ -88,132 +79,30 @@ def rollout(random: Random) -> dict[str, Any]:
 
 
 def stuck_at_quota(*, seed: int) -> dict[str, Any]:
-    """Return a cluster like that of `stuck`, but always with four Pods and a full quota, so that a
-    repair earns the same for every student. `manifest` is the Deployment as it is now.
-    """
-    scene = _draw_stuck_cluster(Random(seed), MORE_APPS, [4], [_block_by_quota])
-    app = scene["app"]
-    old_manifest, _, _ = scene["files"][f"{app}.yaml"].partition("---")
-    return {**scene, "manifest": re.sub("(?<=image: ).*", scene["image"], old_manifest)}
-
-
-def stuck(*, seed: int) -> dict[str, Any]:
-    """Return a cluster with a rollout that is stuck for one of five reasons, as up to 0.8.0.
+    """Return a cluster whose rollout is stuck. It always has four Pods and a full quota, so that a
+    repair earns the same for every student.
 
     `files` and `lines` lead to that state: pass them to `kube.simulate(files, commands=lines,
-    nodes=nodes)`. `image` is the image that should run.
+    nodes=nodes)`. `image` is the image that should run, and `manifest` the Deployment as it is now.
     """
-    return _draw_stuck_cluster(Random(seed), APPS, range(4, 7), REASONS)
-
-
-def _draw_stuck_cluster(
-    random: Random, apps: Sequence[str], sizes: Sequence[int], reasons: Sequence[Reason]
-) -> dict[str, Any]:
-    app = random.choice(apps)
-    replicas = random.choice(sizes)
+    random = Random(seed)
+    app = random.choice(MORE_APPS)
+    replicas = random.choice([4])  # without this draw, a student's seed would give another version
     version = f"{random.randrange(1, 5)}.{random.randrange(1, 9)}"
-    build_scenario = random.choice(reasons)
-    old_image = f"{app}:{version}.0"
     new_image = f"{app}:{version}.1"
+    format_workload = partial(WORKLOAD.format, app=app, replicas=replicas, surge=1, unavailable=0)
+    other_objects = SERVICE.format(app=app) + QUOTA.format(replicas=replicas)
     return {
         "app": app,
         "image": new_image,
         "nodes": 3,
-        **build_scenario(app, replicas, old_image, new_image),
-    }
-
-
-def _format_workload(
-    app: str, replicas: int, image: str, *, surge: int = 1, container_lines: str = ""
-) -> str:
-    text = WORKLOAD.format(
-        app=app, replicas=replicas, image=image, surge=surge, unavailable=1 - surge
-    )
-    return text + container_lines + SERVICE.format(app=app)
-
-
-def _format_update_line(app: str, image: str) -> str:
-    return f"at 20s set image deployment/{app} {app}={image}"
-
-
-def _block_by_readiness(app: str, replicas: int, old_image: str, new_image: str) -> dict[str, Any]:
-    """The next version never becomes ready, but the version after that one does."""
-    lines = [
-        f"at 0s apply -f {app}.yaml",
-        f"at 0s image {new_image} is never ready",
-        _format_update_line(app, new_image),
-    ]
-    return {
-        "files": {f"{app}.yaml": _format_workload(app, replicas, old_image)},
-        "lines": lines,
-        "image": f"{new_image[:-1]}2",
-    }
-
-
-def _block_by_quota(app: str, replicas: int, old_image: str, new_image: str) -> dict[str, Any]:
-    """The namespace's quota equals the current number of Pods."""
-    text = _format_workload(app, replicas, old_image) + QUOTA.format(replicas=replicas)
-    return {
-        "files": {f"{app}.yaml": text},
-        "lines": [f"at 0s apply -f {app}.yaml", _format_update_line(app, new_image)],
-    }
-
-
-def _block_by_full_nodes(app: str, replicas: int, old_image: str, new_image: str) -> dict[str, Any]:
-    """This application and another one fill two nodes with four cores each."""
-    batch_manifest = (
-        WORKLOAD.format(app="batch", replicas=8 - replicas, image="batch:1", surge=1, unavailable=0)
-        + REQUEST
-    )
-    files = {
-        "batch.yaml": batch_manifest,
-        f"{app}.yaml": _format_workload(app, replicas, old_image, container_lines=REQUEST),
-    }
-    return {
-        "files": files,
+        "files": {f"{app}.yaml": format_workload(image=f"{app}:{version}.0") + other_objects},
         "lines": [
-            "at 0s apply -f batch.yaml",
             f"at 0s apply -f {app}.yaml",
-            _format_update_line(app, new_image),
+            f"at 20s set image deployment/{app} {app}={new_image}",
         ],
-        "nodes": 2,
+        "manifest": format_workload(image=new_image),
     }
-
-
-def _block_by_pause(app: str, replicas: int, old_image: str, new_image: str) -> dict[str, Any]:
-    """The Deployment was paused."""
-    lines = [
-        f"at 0s apply -f {app}.yaml",
-        f"at 10s rollout pause deployment/{app}",
-        _format_update_line(app, new_image),
-    ]
-    return {"files": {f"{app}.yaml": _format_workload(app, replicas, old_image)}, "lines": lines}
-
-
-def _block_by_selector(app: str, replicas: int, old_image: str, new_image: str) -> dict[str, Any]:
-    """The manifest of the next version has different labels, which the selector does not match."""
-    text = _format_workload(app, replicas, new_image)
-    head, template, tail = text.partition("  template:\n")
-    major_version = new_image.partition(":")[2][0]
-    relabeled = head + template + tail.replace(f"app: {app}\n", f"app: {app}-{major_version}\n", 1)
-    files = {
-        f"{app}.yaml": _format_workload(app, replicas, old_image),
-        f"{app}-next.yaml": relabeled,
-    }
-    return {
-        "files": files,
-        "lines": [f"at 0s apply -f {app}.yaml", f"at 20s apply -f {app}-next.yaml"],
-    }
-
-
-REASONS: tuple[Reason, ...] = (
-    _block_by_readiness,
-    _block_by_quota,
-    _block_by_full_nodes,
-    _block_by_pause,
-    _block_by_selector,
-)
-"""Reasons for a stuck rollout."""
 
 
 # -- a fast rollout --------------------------------------------------------------------------------

@@ -2,7 +2,7 @@
 
 import pytest
 
-from k8sedu.homework.judges.scheduler.columns import USUAL, gpu_cell, passes, scores, takes
+from k8sedu.homework.judges.scheduler.columns import USUAL, gpu_cell, passes, scores
 
 NODES = {
     "name": ["n1", "n2", "n3"],
@@ -21,15 +21,6 @@ NODES = {
 def test_a_node_needs_enough_free_gpus(gpus, expected):
     """A Pod without GPUs avoids the nodes that have some."""
     assert passes({"gpus": gpus, "models": [], "cpu": 1}, NODES) == expected
-
-
-def test_any_valid_scores_that_choose_the_fullest_node_are_right():
-    """Scores are integers from 0 to 100."""
-    judge = takes(USUAL, {name: column[:2] for name, column in NODES.items()})
-    assert judge.fault([100, 0]) == ""
-    assert judge.fault([11, 0]) == ""
-    assert judge.fault([0, 100]) == "sends the Pod to n2 instead of n1"
-    assert all(judge.fault(value) for value in ([101, 0], [100, -1], [100.0, 0], [100]))
 
 
 @pytest.mark.parametrize("seed", range(3))
