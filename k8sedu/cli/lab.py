@@ -1,7 +1,7 @@
 """`k8sedu lab`: open the lessons in JupyterLab.
 
 The lessons are copied to `k8sedu-notebooks` in the current folder, also in a checkout. Files that a
-student has changed there are never overwritten.
+student has changed there are never overwritten; an outdated lesson gets the current one beside it.
 """
 
 import importlib.util
@@ -52,7 +52,7 @@ def command(sources: tuple[Path, ...], no_browser: bool, port: int | None, dry_r
 
     In a terminal on JupyterHub, the command only prepares the lessons and prints their link.
     """
-    from k8sedu.course.reader import copies, launch
+    from k8sedu.course.reader import copies, launch, working_copies
 
     is_on_hub = bool(os.environ.get("JUPYTERHUB_SERVICE_PREFIX"))
     root = _hub_root() if is_on_hub else None
@@ -64,14 +64,21 @@ def command(sources: tuple[Path, ...], no_browser: bool, port: int | None, dry_r
 
         added_lessons, edited_lessons = own_lessons.add(sources, course_copy.folder)
         edited_files += edited_lessons
-    first_notebook = next(iter(added_lessons), MAP)
+    map_copy = working_copies.list_redirects(course_copy.folder).get(MAP, MAP)
+    first_notebook = next(iter(added_lessons), map_copy)
     click.echo(f"Lessons: {course_copy.folder}")
+    outdated = copies.list_outdated(course_copy.folder)
+    for name, working_copy in outdated.items():
+        click.echo(
+            f"kept, but it does not work with this release: {name}; continue in {working_copy}"
+        )
+    edited_files = tuple(name for name in edited_files if name not in outdated)
     for name in edited_files:
         click.echo(f"not updated, because you changed it: {name}")
     if edited_files and {*added_lessons, *launch.known_lessons(copies.home())}.intersection(
         edited_files
     ):
-        click.echo("To get the new edition of a lesson, rename your copy and run this again.")
+        click.echo("To get the latest text of a lesson, rename your copy and run this again.")
     if root is not None:
         click.echo(_hub_link((course_copy.folder / first_notebook).relative_to(root)))
         if sources:
@@ -80,7 +87,7 @@ def command(sources: tuple[Path, ...], no_browser: bool, port: int | None, dry_r
         command_line = jupyter_command(
             course_copy.folder, browser=not no_browser, port=port, first=first_notebook
         )
-        sys.exit(open_jupyter(command_line, added_lessons))
+        sys.exit(open_jupyter(command_line, added_lessons, course_copy.folder))
 
 
 def _hub_root() -> Path:
@@ -109,13 +116,16 @@ def _hub_link(notebook: Path) -> str:
     return f"Open {notebook} in the file browser, or this path on your hub: {path}"
 
 
-def open_jupyter(call: list[str], known: KnownCellsByPath | None = None) -> int:
+def open_jupyter(
+    call: list[str], known: KnownCellsByPath | None = None, course: Path | None = None
+) -> int:
     """Run JupyterLab until it exits and return its exit code. Its kernels ignore a student's file
     that has the same name as a library, such as `six.py`.
 
     Args:
         call: the command line.
         known: the user's own lessons, which run by themselves like those of the course.
+        course: the student's folder, in which outdated lessons lead to the current ones.
     """
     from k8sedu.course.reader import launch
     from k8sedu.host.browser_files import SNAPS
@@ -129,7 +139,7 @@ def open_jupyter(call: list[str], known: KnownCellsByPath | None = None) -> int:
         else tempfile.TemporaryDirectory(prefix="k8sedu-") as folder
     ):
         kernelspec.write(Path(folder))
-        launch.write(Path(folder), known or {})
+        launch.write(Path(folder), known or {}, course)
         variables = {
             name: os.pathsep.join(filter(None, [str(folder), os.environ.get(name)]))
             for name in ("JUPYTER_PATH", "JUPYTER_CONFIG_PATH")

@@ -13,11 +13,12 @@ from k8sedu.course.reader.copies import copy_lessons as copy_lessons  # noqa: PL
 from k8sedu.course.reader.copies import home as home  # noqa: PLC0414 (public here, too)
 from k8sedu.course.reader.copies import install_lessons as install_lessons  # noqa: PLC0414 (public here, too)
 from k8sedu.course.steps.attempts import KERNEL
+from k8sedu.course.steps.outdated import SIGNPOST, find_outdated_lessons
 from k8sedu.course.steps.predictions import Comparison, Kind, Memory, Prediction, Text, question_of
 from k8sedu.course.steps.verdict import verdict as verdict  # noqa: PLC0414 (lessons call it)
 from k8sedu.errors import ViolationWarning
 from k8sedu.host.format_numbers import report_unsaved
-from k8sedu.host.running_notebook import cell_id, find_user_names, follow_cells
+from k8sedu.host.running_notebook import cell_id, find_user_names, follow_cells, is_in_kernel
 from k8sedu.language import Words, language
 from k8sedu.stage.widgets.shared_scripts import SCRIPTS
 from k8sedu.stage.widgets.turns import takes_turn
@@ -32,12 +33,6 @@ if TYPE_CHECKING:
     from k8sedu.stage.widgets.explore import Explorer
     from k8sedu.stage.widgets.player import Player
     from k8sedu.trace import Trace
-
-NEW_EDITION = Words(
-    "This copy still works, but the lesson has a new edition: to get it, rename this notebook and"
-    " run `k8sedu lab` again.",
-    "这份副本仍可使用，但本课已有新版：给这个笔记本改个名，再运行一次 `k8sedu lab` 即可获得。",
-)
 
 
 def speak(folder: Path | None = None) -> str:
@@ -55,8 +50,21 @@ def speak(folder: Path | None = None) -> str:
     >>> language("en")
     'en'
     """
-    lesson_folder = Path.cwd() if folder is None else folder
-    return language("zh") if lesson_folder.name == "zh" else language()
+    code = _follow_folder_language(Path.cwd() if folder is None else folder)
+    if _has_reader():
+        SIGNPOST.point_to(find_outdated_lessons())
+    return code
+
+
+def _follow_folder_language(folder: Path) -> str:
+    return language("zh") if folder.name == "zh" else language()
+
+
+def _has_reader() -> bool:
+    """Return whether a reader runs this notebook, and not a script or the build of a page."""
+    from k8sedu.course.steps.progress import Progress
+
+    return is_in_kernel() and Progress.is_on
 
 
 @takes_turn
@@ -70,29 +78,16 @@ def begin(
         language: the language of the lesson's steps, captions and charts. By default, steps are
             English, and the folder sets the language of the rest; see `speak`.
         source: the file with the steps of your own lesson, relative to the notebook.
-        edition: the edition of the course's lesson to which the notebook's cells belong.
+        edition: the edition of the course's lesson to which the notebook's cells belong. With an
+            earlier one, the notebook says where to continue, and skips its steps.
     """
-    speak()
+    _follow_folder_language(Path.cwd())
     # Lessons violate invariants on purpose, and a warning would give away a question's answer.
     warnings.simplefilter("ignore", ViolationWarning)
     logging.getLogger("matplotlib.font_manager").addFilter(_concerns_reader)
     _Current.enter(lesson, language, None if source is None else Path(source).absolute(), edition)
-    if source is None:
-        _support_earlier_edition(lesson, edition)
-
-
-def _support_earlier_edition(lesson: str, edition: int) -> None:
-    """Let an earlier edition offer the new one."""
-    from k8sedu.course.source import newest_edition
-    from k8sedu.course.steps.forms import html
-    from k8sedu.course.steps.predictions import display
-
-    if edition not in range(1, newest_edition(lesson)):
-        return
-    # The reader of a page or a deck has no notebook to rename.
-    if _Current.progress().is_on:
-        text = NEW_EDITION.in_()
-        display({"text/html": html(text), "text/plain": text}, raw=True)
+    if _has_reader():
+        SIGNPOST.point_to([] if source else find_outdated_lessons(lesson, edition))
 
 
 def _concerns_reader(record: logging.LogRecord) -> bool:
@@ -107,6 +102,8 @@ def step(name: str) -> Any:
     Raises:
         SourceError: no lesson has begun, or its source has no such step.
     """
+    if SIGNPOST.notice:
+        return None
     lesson = _Current.read_source()
     _Current.step = name
     try:
@@ -127,6 +124,8 @@ def instruct(name: str) -> None:
     from k8sedu.course.steps.lab_cards import heading_of
     from k8sedu.course.steps.markup import parts
 
+    if SIGNPOST.notice:
+        return
     lesson = _Current.read_source()
     text = html(parts(lesson.text(lesson.step(name), _Current.language_of(lesson))).body)
     places = {name: ""} | instruction_places(lesson)
@@ -226,7 +225,7 @@ def task(
     current.run = run
     current.result.draw = draw
     current.slide = slide or draw
-    # A notebook of an earlier edition has no cell for the instruction, so its card keeps the text.
+    # The card keeps the text only if no cell above has shown the instruction.
     if current.id in _Current.headings:
         current.card.card = current.card.card | {
             "heading": _Current.headings[current.id],

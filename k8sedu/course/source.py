@@ -23,6 +23,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 from urllib.parse import unquote
 
+from k8sedu.course.editions import newest_edition
 from k8sedu.course.lesson_list import LESSONS
 from k8sedu.course.own_material import (
     PICTURE,
@@ -36,8 +37,6 @@ from k8sedu.markup import formulas
 from k8sedu.text.decoding import decode
 
 FOLDER = Path(__file__).parent / "sources"
-EARLIER_EDITIONS_FOLDER = FOLDER / "earlier"
-"""Contains `EDITION/NAME.md` for each rewritten lesson. Edited notebooks still run these steps."""
 REFERENCES = {path.stem: path for path in sorted(FOLDER.glob("reference/*.md"))}
 REFERENCE_FILE = "reference_{}.ipynb"
 KINDS = ("text", "cell", "step")
@@ -121,13 +120,11 @@ class Source:
     @property
     def is_ours(self) -> bool:
         """Return whether the lesson comes with the package."""
-        return self.path.parent == FOLDER or self.path.is_relative_to(EARLIER_EDITIONS_FOLDER)
+        return self.path.parent == FOLDER
 
     @property
     def edition(self) -> int:
         """Return the number of the edition. Only the course's lessons have more than one."""
-        if self.path.is_relative_to(EARLIER_EDITIONS_FOLDER):
-            return int(self.path.parent.name)
         return newest_edition(self.name) if self.is_ours else 1
 
     @property
@@ -176,8 +173,8 @@ class Source:
             if section.kind == "step" and section.id == name:
                 return section
         raise SourceError(
-            f"the lesson {self.name!r} has no step {name!r}; if this notebook is from an earlier"
-            " edition, rename it and run `k8sedu lab` again"
+            f"the lesson {self.name!r} has no step {name!r}; to restore the lesson, rename this"
+            " notebook and run `k8sedu lab` again"
         )
 
     def text(self, section: Section, language: str) -> str:
@@ -243,31 +240,29 @@ def names() -> list[str]:
     return sorted(path.stem for path in FOLDER.glob("*.md"))
 
 
-def newest_edition(name: str) -> int:
-    """Return the number of a lesson's current edition."""
-    return 1 + sum(path.stem == name for path in EARLIER_EDITIONS_FOLDER.glob("*/*.md"))
-
-
 def read_lesson_source(name: str, edition: int | None = None) -> Source:
-    """Return the source of one of the course's lessons, by default in its newest edition.
+    """Return the source of one of the course's lessons, which must be in `edition`, if given.
 
     >>> read_lesson_source("raft_election").languages
     ('en', 'zh')
 
     Raises:
-        SourceError: the course has no such lesson or edition.
+        SourceError: the course has no such lesson, or has it in another edition.
     """
     if name not in names():
         raise SourceError(f"the course has no lesson {name!r}: {FOLDER} has no {name}.md")
     newest = newest_edition(name)
-    if edition is None or edition == newest:
-        return read(FOLDER / f"{name}.md")
-    if edition not in range(1, newest):
+    if edition in range(1, newest):
+        raise SourceError(
+            f"this notebook has an earlier edition of the lesson {name!r}: {edition}, expected"
+            f" {newest}; run `k8sedu lab` to get the current lesson beside it"
+        )
+    if edition not in (None, newest):
         raise SourceError(
             f"the lesson {name!r} has no edition {edition!r}; the newest is {newest}. If this"
             " notebook is from a later release, upgrade k8sedu"
         )
-    return read(EARLIER_EDITIONS_FOLDER / str(edition) / f"{name}.md")
+    return read(FOLDER / f"{name}.md")
 
 
 def read(path: Path) -> Source:

@@ -60,8 +60,12 @@ def cell_id() -> str:
     """
     metadata = _read_request().get("metadata") or {}
     cell = getattr(find_shell(), "k8sedu_cell_id", "") or metadata.get("cellId")
-    notebook = Path(str(find_user_names().get("__session__", ""))).name  # set by Jupyter
-    return f"{notebook} {cell}".strip() if cell else ""
+    return f"{find_notebook_name()} {cell}".strip() if cell else ""
+
+
+def find_notebook_name() -> str:
+    """Return the file name of the notebook, or an empty string if Jupyter has not set it."""
+    return Path(str(find_user_names().get("__session__", ""))).name
 
 
 def find_output_cell() -> str:

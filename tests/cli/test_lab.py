@@ -48,11 +48,11 @@ def test_an_installed_package_lays_copies_out(
     assert CliRunner().invoke(main, ["lab", "--dry-run"]).exit_code == 0
     copied = tmp_path / "k8sedu-notebooks" / "00_map.ipynb"
     copied.write_text("my own map")
-    (site / "notebooks" / "00_map.ipynb").write_text('{"cells": []}')
-    assert (
-        "not updated, because you changed it: 00_map.ipynb"
-        in CliRunner().invoke(main, ["lab", "--dry-run"]).output
-    )
+    (copied.parent / "toolkit.ipynb").write_text("my own tour")
+    (site / "notebooks" / "toolkit.ipynb").write_text('{"cells": []}')
+    said = CliRunner().invoke(main, ["lab", "--dry-run"]).output
+    assert "not updated, because you changed it: toolkit.ipynb" in said
+    assert "00_map.ipynb; continue in 00_map_new.ipynb" in said
     assert copied.read_text() == "my own map"
 
 

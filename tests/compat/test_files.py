@@ -23,7 +23,7 @@ from click.testing import CliRunner
 from compat.stored import Answers, name_of, stored
 from k8sedu import etcd, use_defaults
 from k8sedu.cli import main
-from k8sedu.course import lessons, managers
+from k8sedu.course import managers
 from k8sedu.kube.apiserver.handling.requests import Place
 from k8sedu.kube.sim.serving.etcd_persistence import PersistentStore
 from k8sedu.kube.sim.serving.served import ServedCluster
@@ -160,26 +160,6 @@ def ask(url: str, path: str, data: Any) -> Any:
         f"{url}/v3/{path}", json.dumps(data).encode(), timeout=600
     ) as answer:
         return json.load(answer)
-
-
-@each("lessons")
-def test_a_students_folder_takes_the_new_edition(file: Path) -> None:
-    """`k8sedu lab` keeps a lesson that a student has changed, and replaces the others."""
-    folder = Path(shutil.copytree(file, "k8sedu-notebooks"))
-    changed = folder / "01_raft_election.ipynb"
-    before = changed.read_bytes()
-    for saved in folder.rglob("0[057]_*.ipynb"):  # as Jupyter saves a lesson that has only run
-        content = json.loads(saved.read_text(encoding="utf-8"))
-        content["cells"][-1]["execution_count"] = 1
-        saved.write_text(json.dumps(content), encoding="utf-8")
-    assert lessons.copy_lessons(lessons.home(), folder).kept == (changed.name,), (
-        "another lesson than the changed one was kept"
-    )
-    assert changed.read_bytes() == before
-    assert (folder / "00_map.ipynb").read_bytes() == (lessons.home() / "00_map.ipynb").read_bytes()
-    for pattern in ("*.ipynb", "zh/*.ipynb"):
-        names = [{path.name for path in each.glob(pattern)} for each in (folder, lessons.home())]
-        assert names[0] == names[1], "a lesson with an old number is left"
 
 
 @each("html/*")

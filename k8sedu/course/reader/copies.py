@@ -2,20 +2,23 @@
 
 The folder contains the student's work, which must not be lost. So a small file records the digest
 of every copy. A copy with an unchanged digest makes way for a newer edition; every other file is
-kept. A lesson that has a new number is recognized by its name, and the student's actions in its
-labs follow it.
+kept. If such a file no longer fits the package, the current lesson goes beside it
+(`working_copies`). A lesson that has a new number is recognized by its name. In both cases, the
+student's actions in its labs follow it; answers and tasks are stored under the lesson's name.
 
-Left out: merging a newer edition into a changed lesson. To get the newer edition, rename the lesson
-and run the command again.
+Left out: merging a newer edition into a changed lesson.
 """
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from functools import partial
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
 import k8sedu
+from k8sedu.course.lesson_list import Lesson
+from k8sedu.course.reader import working_copies
 from k8sedu.course.reader.digests import digest, is_unchanged
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import read_record, write_whole
@@ -86,13 +89,38 @@ def edition_in(source: Path) -> dict[str, Path]:
 
 def copy_lessons(source: Path, target: Path) -> CopiedLessons:
     """Copy new lessons and replace unchanged ones. Keep all lessons that the student has
-    changed.
+    changed, and put the current lesson beside each one that no longer fits.
     """
     edition = edition_in(source)
     if not (target / RECORD).exists():
         _copy_progress(source, target)
     renumbered = _Renumbering(edition, target).carry_over()
-    return CopiedLessons(target, (*copy_files(edition, target), *renumbered))
+    new_copies = _plan_new_copies(edition, target)
+    return CopiedLessons(target, (*copy_files(edition | new_copies, target), *renumbered))
+
+
+def _plan_new_copies(edition: Mapping[str, Path], target: Path) -> dict[str, Path]:
+    """Return the copies to write or update beside outdated ones, each with its original."""
+    record = read_record(target / RECORD)
+
+    def is_usable(file: Path, lesson: Lesson) -> bool:
+        name = file.relative_to(target).as_posix()
+        if not file.exists() or working_copies.fits_package(file, lesson):
+            return True
+        return is_unchanged(file, name, record.get(name))
+
+    new_copies = {}
+    for name, original in edition.items():
+        usual = target / name
+        if (lesson := working_copies.find_lesson(usual)) is None:
+            continue
+        files = [*working_copies.list_new_copies(usual.parent, lesson), usual]
+        place = next((file for file in files if is_usable(file, lesson)), None)
+        if place is None:
+            place = working_copies.find_free_name(usual.parent, lesson)
+            _carry_sessions(usual.parent, {files[0].name: place.name}.get)
+        new_copies[place.relative_to(target).as_posix()] = original
+    return new_copies
 
 
 def copy_files(edition: Mapping[str, Path], target: Path) -> tuple[str, ...]:
@@ -118,6 +146,16 @@ def copy_files(edition: Mapping[str, Path], target: Path) -> tuple[str, ...]:
         record[name] = newest
     write_whole(target / RECORD, json.dumps(record, indent=1))
     return tuple(outdated)
+
+
+def list_outdated(target: Path) -> dict[str, str]:
+    """Return the path of each outdated copy in a student's folder → that of its working copy."""
+    return {
+        file.relative_to(target).as_posix(): working_copy.relative_to(target).as_posix()
+        for folder in (target, target / "zh")
+        for file, lesson in working_copies.list_outdated_copies(folder)
+        if (working_copy := working_copies.find_working_copy(folder, lesson))
+    }
 
 
 def _has_older_stills(copy: bytes, original: bytes) -> bool:
@@ -166,7 +204,7 @@ class _Renumbering:
         """
         edited = []
         for folder in sorted({PurePosixPath(name).parent for name in self._by_name.values()}):
-            self._carry_sessions(folder)
+            _carry_sessions(self._target / folder, partial(self._find_new_name, folder))
             for file in sorted((self._target / folder).glob("*.ipynb")):
                 name = (folder / file.name).as_posix()
                 if not self._find_new_path(name):
@@ -193,28 +231,32 @@ class _Renumbering:
             return None
         return self._by_name.get(NUMBER.sub("", name))
 
-    def _carry_sessions(self, folder: PurePosixPath) -> None:
-        """Store the actions in labs under the new file names, too. A changed copy stays, and still
-        finds its actions under the old name.
-        """
-        file = self._target / folder / sessions.FILE
-        try:
-            stored = read_record(file, sessions.FORMAT)
-        except NewerFormatError:  # the lessons still open, and their first lab reports the file
-            return
-        updated = {
-            part: self._add_renamed_keys(entries, folder) for part, entries in stored.items()
-        }
-        if updated != stored:
-            write_whole(file, json.dumps(updated, ensure_ascii=False) + "\n")
+    def _find_new_name(self, folder: PurePosixPath, notebook: str) -> str | None:
+        path = self._find_new_path((folder / notebook).as_posix())
+        return path and PurePosixPath(path).name
 
-    def _add_renamed_keys(self, entries: Any, folder: PurePosixPath) -> Any:
-        """Copy each entry "NOTEBOOK LAB" to the notebook's new name, unless that has an entry."""
-        if not isinstance(entries, dict):
-            return entries
-        added = {}
-        for key, entry in entries.items():
-            notebook, _, lab = key.partition(" ")
-            if successor := self._find_new_path((folder / notebook).as_posix()):
-                added[f"{PurePosixPath(successor).name} {lab}"] = entry
-        return added | entries
+
+def _carry_sessions(folder: Path, find_new_name: Callable[[str], str | None]) -> None:
+    """Store the actions in labs under the notebooks' new file names, too. The entries under the old
+    names stay.
+    """
+    file = folder / sessions.FILE
+    try:
+        stored = read_record(file, sessions.FORMAT)
+    except NewerFormatError:  # the lessons still open, and their first lab reports the file
+        return
+    updated = {part: _add_renamed_keys(entries, find_new_name) for part, entries in stored.items()}
+    if updated != stored:
+        write_whole(file, json.dumps(updated, ensure_ascii=False) + "\n")
+
+
+def _add_renamed_keys(entries: Any, find_new_name: Callable[[str], str | None]) -> Any:
+    """Copy each entry "NOTEBOOK LAB" to the notebook's new name, unless that has an entry."""
+    if not isinstance(entries, dict):
+        return entries
+    added = {}
+    for key, entry in entries.items():
+        notebook, _, lab = key.partition(" ")
+        if new_name := find_new_name(notebook):
+            added[f"{new_name} {lab}"] = entry
+    return added | entries

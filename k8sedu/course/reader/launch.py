@@ -19,7 +19,8 @@ from typing import Any, NamedTuple
 
 from k8sedu import __version__
 from k8sedu.course.lesson_list import list_renumbered_files
-from k8sedu.course.reader.copies import edition_in, home
+from k8sedu.course.reader.copies import edition_in, home, list_outdated
+from k8sedu.course.reader.working_copies import list_redirects, write_notice
 from k8sedu.host.files import write_whole
 
 NAME = "k8sedu-reader"
@@ -27,13 +28,13 @@ MODULES = (
     "answers.js",
     "drops.js",
     "onward.js",
+    "outdated.js",
     "place.js",
     "recognition.js",
     "sharing.js",
     "reader.js",
 )
 IMPORT_OR_EXPORT = re.compile(r"^(?:import .*\n|export )", re.MULTILINE)
-EARLIER = Path(__file__).parents[1] / "sources" / "earlier"
 HIDING_TAGS = frozenset({"hide-input", "remove-input", "remove-cell"})
 SETTINGS = {
     # A lesson lays out all its cells anyway; with this default, that does not happen twice.
@@ -78,21 +79,12 @@ def known_lessons(source: Path) -> KnownCellsByPath:
     }
 
 
-def read_earlier_cells() -> list[list[KnownCell]]:
-    """Return the cells of the earlier editions, which students keep once they have edited them."""
-    return [
-        [KnownCell(*cell) for cell in cells]
-        for path in sorted(EARLIER.glob("*/*.json"))
-        for cells in json.loads(path.read_bytes())
-    ]
-
-
 def extension_files() -> dict[str, str]:
     """Return the prebuilt extension, by the paths of its files in a Jupyter data folder."""
     folder = files("k8sedu.course.reader")
     modules = "".join((folder / name).read_text(encoding="utf-8") for name in MODULES)
     installed = {
-        "lessons": [*known_lessons(home()).values(), *read_earlier_cells()],
+        "lessons": list(known_lessons(home()).values()),
         "style": (folder / "reader.css").read_text(encoding="utf-8"),
     }
     # In a block, the script's names do not become globals of the page.
@@ -116,13 +108,29 @@ def extension_files() -> dict[str, str]:
     }
 
 
-def write(folder: Path, lessons: KnownCellsByPath) -> None:
+def describe_copies(course: Path) -> dict[str, list[Any]]:
+    """Return where links lead in a student's folder, and the banner of each outdated copy."""
+    redirects = [
+        (prefix + usual_name, prefix + name)
+        for prefix in ("", "zh/")
+        for usual_name, name in list_redirects(course / prefix).items()
+    ]
+    banners = []
+    for path, working_copy in list_outdated(course).items():
+        language = "zh" if path.startswith("zh/") else "en"
+        notice = write_notice(Path(working_copy), language)
+        banners.append((path, {"notice": notice, "lang": language, "workingCopy": working_copy}))
+    return {"redirects": redirects, "outdated": banners}
+
+
+def write(folder: Path, lessons: KnownCellsByPath, course: Path | None = None) -> None:
     """Fill a folder that is on both `JUPYTER_PATH` and `JUPYTER_CONFIG_PATH`. The extension is the
     wheel's; an editable installation has none, because its lessons change.
 
     Args:
         folder: a temporary folder.
         lessons: the user's own lessons, which run only under these paths.
+        course: the student's folder, if JupyterLab is to open one.
     """
     renumbered = [
         (prefix + former, prefix + file)
@@ -133,6 +141,7 @@ def write(folder: Path, lessons: KnownCellsByPath) -> None:
         "lessons": list(lessons.items()),
         "course": list(known_lessons(home())),
         "moved": renumbered,
+        **(describe_copies(course) if course else {}),
     }
     page = {
         "disabledExtensions": {"@jupyterlab/apputils-extension:announcements": True},

@@ -4,6 +4,7 @@
 import { takeAnswers } from "./answers.js";
 import { Drops } from "./drops.js";
 import { addSkipLink } from "./onward.js";
+import { addBanner } from "./outdated.js";
 import { Place } from "./place.js";
 import { recognizeLesson } from "./recognition.js";
 import { KernelSharing } from "./sharing.js";
@@ -12,10 +13,11 @@ import { KernelSharing } from "./sharing.js";
  * JupyterLab's own types are not installed, so its objects are `any`.
  * @typedef {any} Cell
  * @typedef {any} Panel
- * @typedef {{CodeCell: any, NotebookActions: any}} Jupyter
+ * @typedef {{CodeCell: any, NotebookActions: any, Widget: any}} Jupyter
  * @typedef {import("./recognition.js").KnownCell} KnownCell
+ * @typedef {import("./outdated.js").Outdated} Outdated
  * @typedef {{lessons: KnownCell[][], style: string}} Installed what the package has built into the extension
- * @typedef {{lessons: [string, KnownCell[]][], course: string[], moved: [string, string][]}} Launch what `k8sedu lab` says about its folder
+ * @typedef {{lessons: [string, KnownCell[]][], course: string[], moved: [string, string][], redirects?: [string, string][], outdated?: [string, Outdated][]}} Launch what `k8sedu lab` says about its folder
  * @typedef {{waits?: boolean, beside?: boolean, refreshes?: boolean, invisible?: boolean}} Marks what an output says in its metadata
  * @typedef {"" | "asks" | "changed" | "failed" | "shared"} Stop why the lesson does not continue after a cell
  */
@@ -510,15 +512,18 @@ class Lesson {
  * JupyterLab has no hook for either, but addresses, links and restored tabs all open by a command.
  * @param {any} app
  * @param {Map<string, string>} moved
+ * @param {Map<string, string>} redirects the working copies to which links lead, by their lessons' usual paths
  * @param {(path: string) => boolean} isClosedLesson
  */
-function prepareOpening({ commands, serviceManager: { contents, sessions } }, moved, isClosedLesson) {
+function prepareOpening({ commands, serviceManager: { contents, sessions } }, moved, redirects, isClosedLesson) {
   const execute = commands.execute.bind(commands);
   const exists = (/** @type {string} */ path) => contents.get(path, { content: false }).then(() => true, () => false);
   /** @type {(command: string, args: object, asked: string) => Promise<unknown>} */
   const open = async (command, args, asked) => {
     // A reader's own copy under the former name is opened as it is.
-    const path = moved.has(asked) && !(await exists(asked)) ? (moved.get(asked) ?? asked) : asked;
+    const usual = moved.has(asked) && !(await exists(asked)) ? (moved.get(asked) ?? asked) : asked;
+    const workingCopy = command === LINK ? redirects.get(usual) : undefined;
+    const path = workingCopy && (await exists(workingCopy)) ? workingCopy : usual;
     if (command === LINK && isClosedLesson(path) && (await exists(path))) {
       // The notebook finds this session by its path. If the start fails, the notebook tries again and reports why.
       const session = { path, name: path.split("/").at(-1), type: "notebook", kernel: { name: "python3" } };
@@ -528,7 +533,7 @@ function prepareOpening({ commands, serviceManager: { contents, sessions } }, mo
   };
   commands.execute = (/** @type {string} */ command, /** @type {any} */ args) => {
     const path = OPENING.includes(command) && typeof args?.path === "string" ? args.path.replace(/^\//, "") : "";
-    return moved.has(path) || (command === LINK && isClosedLesson(path)) ? open(command, args, path) : execute(command, args);
+    return moved.has(path) || (command === LINK && (redirects.has(path) || isClosedLesson(path))) ? open(command, args, path) : execute(command, args);
   };
 }
 
@@ -541,6 +546,7 @@ function prepareOpening({ commands, serviceManager: { contents, sessions } }, mo
  */
 function activate(app, tracker, jupyter, installed, launch) {
   const named = new Map(launch?.lessons);
+  const outdatedCopies = new Map(launch?.outdated);
   /** @type {WeakMap<object, Lesson>} by document, because a second view shares its kernel with the first */
   const lessons = new WeakMap();
   const refresh = () => lessons.get(app.shell.currentWidget?.context)?.refresh();
@@ -548,6 +554,8 @@ function activate(app, tracker, jupyter, installed, launch) {
     await panel.context.ready;
     await panel.revealed;
     if (panel.isDisposed || lessons.has(panel.context)) return;
+    const outdated = outdatedCopies.get(panel.context.path);
+    if (outdated) return addBanner(panel, outdated, jupyter.Widget, (path) => app.commands.execute("docmanager:open", { path }));
     const codeCells = panel.content.widgets.filter((/** @type {Cell} */ cell) => cell.model.type === "code");
     const codes = new Map(codeCells.map((/** @type {Cell} */ cell) => [cell.model.id, codeOf(cell)]));
     // A user's lesson reads its steps from a file beside it, so it is recognized only where `k8sedu lab` has put both.
@@ -556,9 +564,10 @@ function activate(app, tracker, jupyter, installed, launch) {
     if (cells) lessons.set(panel.context, new Lesson(panel, cells, jupyter, Boolean(own)));
   };
   if (launch) {
-    const paths = new Set([...launch.course, ...named.keys()]);
+    const redirects = new Map(launch.redirects);
+    const paths = new Set([...launch.course, ...redirects.values(), ...named.keys()]);
     const isClosedLesson = (/** @type {string} */ path) => paths.has(path) && !tracker.find((/** @type {Panel} */ panel) => panel.context.path === path);
-    prepareOpening(app, new Map(launch.moved), isClosedLesson);
+    prepareOpening(app, new Map(launch.moved), redirects, isClosedLesson);
     app.restored.then(() => app.shell.collapseLeft?.()); // pictures need the width
   }
   document.head.append(Object.assign(document.createElement("style"), { textContent: installed.style }));
@@ -575,14 +584,15 @@ let sharedModules = {};
 
 /** @param {Installed} installed */
 async function loadPlugin(installed) {
-  const take = async (/** @type {string} */ name) => (await Object.values(sharedModules[`@jupyterlab/${name}`])[0].get())();
-  const [{ INotebookTracker, NotebookActions }, { CodeCell }, { PageConfig }] = await Promise.all(["notebook", "cells", "coreutils"].map(take));
+  const take = async (/** @type {string} */ name) => (await Object.values(sharedModules[name])[0].get())();
+  const modules = ["@jupyterlab/notebook", "@jupyterlab/cells", "@jupyterlab/coreutils", "@lumino/widgets"];
+  const [{ INotebookTracker, NotebookActions }, { CodeCell }, { PageConfig }, { Widget }] = await Promise.all(modules.map(take));
   const launch = JSON.parse(PageConfig.getOption("k8seduLaunch") || "null");
   const plugin = {
     id: "k8sedu-reader:plugin",
     autoStart: true,
     requires: [INotebookTracker],
-    activate: (/** @type {any} */ app, /** @type {any} */ tracker) => activate(app, tracker, { CodeCell, NotebookActions }, installed, launch),
+    activate: (/** @type {any} */ app, /** @type {any} */ tracker) => activate(app, tracker, { CodeCell, NotebookActions, Widget }, installed, launch),
   };
   return () => ({ __esModule: true, default: plugin });
 }

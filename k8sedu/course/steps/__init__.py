@@ -16,5 +16,6 @@ Lessons use it through `k8sedu.course.lessons`.
 - `score`: the score at the end, and whether the lesson is finished
 - `progress`: what a reader has done
 - `navigation`: the next lesson on the path, and the map
+- `outdated`: what an outdated copy of a lesson shows instead of its steps
 - `resume`: continue a lesson in a new kernel
 """

@@ -19,8 +19,6 @@ HEADINGS = {
 }
 SOLVED = WORDS["solved"]
 SOLVED_EARLIER = WORDS["earlier"]
-ANOTHER_MOMENT = Words("The picture now shows another situation.", "图中现在是另一种情形。")
-"""For programs of release 0.4.0, whose cards showed this in place of a verdict."""
 NOT_YET = WORDS["open"]
 CORRECT = WORDS["correct"]
 NOT_QUITE = WORDS["wrong"]

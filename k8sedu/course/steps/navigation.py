@@ -16,6 +16,7 @@ from k8sedu.course import source, syllabus
 from k8sedu.course.first_screen import page
 from k8sedu.course.first_screen.page import MINUTES, CourseProgress
 from k8sedu.course.lesson_list import LESSONS, Lesson, named
+from k8sedu.course.reader.working_copies import redirect_links
 from k8sedu.course.steps.predictions import display
 from k8sedu.course.steps.progress import Progress, read_with_translations
 from k8sedu.course.syllabus import (
@@ -194,6 +195,8 @@ def show_next(progress: Progress) -> None:
         html += page.plain_list(ONWARD, WORKLOAD_LESSONS)
     elif progress.lesson in SHORT_PATHS.get(path, ()):
         html += page.plain_list(syllabus.ELECTIVES.title, _electives_after(progress.lesson, lesson))
+    if progress.is_on:
+        html = redirect_links(html, progress.folder)
     metadata = {} if progress.is_on else PREVIEW
     display({"text/html": html, "text/plain": text}, raw=True, metadata=metadata)
 
@@ -218,7 +221,8 @@ def show_overview(folder: Folder) -> None:
     from k8sedu.course.first_screen.order import Order
 
     order = Order(standing.path.title.en, Progress(folder, MAP.name).keep_order)
-    screen = {"text/html": page.screen(standing, order.key) + extension_check(), "text/plain": text}
+    html = redirect_links(page.screen(standing, order.key), folder)
+    screen = {"text/html": html + extension_check(), "text/plain": text}
     display(screen, raw=True, metadata={"k8sedu": {"refreshes": True}})
     view = {"model_id": order.key, "version_major": 2, "version_minor": 1}
     bundle = {"application/vnd.jupyter.widget-view+json": view, "text/plain": ""}

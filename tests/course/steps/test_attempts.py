@@ -111,7 +111,7 @@ def test_unsaved_code_leaves_the_point_without_a_verdict(shell):
 
 
 def test_the_instruction_is_shown_once(shell, capsys):
-    """It has its own cell, except in a notebook of an earlier edition."""
+    """It has its own cell; without that cell, the task's card shows it."""
     for edits, text in (({}, ""), ({"five-instruction": "pass"}, "<p>Make it five.</p>")):
         assert run_all(shell, edits).card.card["text"] == text
         assert capsys.readouterr().out.count("Make it five.") == 1
