@@ -1,118 +1,51 @@
-"""Find what no longer works for a program that uses a recorded name, as one sentence each.
+"""Compare two lists of public names, and describe each incompatible change in one sentence.
 
 Additions break no program, so they are never reported: a new name, a new argument with a default, a
-new command or flag. `tuples.py` reports a named tuple with another field.
+new command or flag. The exception is a new field of a tuple, because a program may unpack it.
 """
 
 import ast
-import dis
-import importlib
-import inspect
 import json
-from collections.abc import Iterable, Iterator, Mapping
-from functools import cache
-from types import CodeType, ModuleType
+from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 
-from compat.surface import COMMANDS, Entry, commands, describe, describe_member
+from compat.surface import COMMANDS, Entry
+
+CALLABLE_KINDS = {"function", "class", "tuple"}
 
 
-def breaks(entries: Iterable[Entry], flags: Mapping[str, str] | None = None) -> set[str]:
-    """Return what has broken. `flags` replaces today's commands in tests."""
-    flags = commands() if flags is None else flags
-    found: set[str] = set()
-    for entry in dict.fromkeys(entries):
-        if entry.module == COMMANDS:
-            found.update(_of_command(entry, flags.get(entry.name)))
-        else:
-            found.update(_of_name(entry))
-    return found
+def list_breaks(released: Iterable[Entry], current: Iterable[Entry]) -> set[str]:
+    """Return what has broken. If a module or class is gone, its contents are not reported."""
+    current_by_name = {(entry.module, entry.name): entry for entry in current}
+    sentences: set[str] = set()
+    for was in released:
+        now = current_by_name.get((was.module, was.name))
+        where = f"{was.module}.{was.name}".rstrip(".")
+        owner = (was.module, was.name.rpartition(".")[0])
+        if was.module == COMMANDS:
+            sentences.update(_of_command(was, now.takes if now else None))
+        elif now:
+            sentences.update(_compare(where, was, now))
+        elif not was.name or owner in current_by_name:
+            sentences.add(f"{where} is gone")
+    return sentences
 
 
-# -- names -----------------------------------------------------------------------------------------
-
-
-def _public_module(path: str) -> Any:
-    """Return a module, which its package may offer under another name: `k8sedu.raft.paper`."""
-    try:
-        return importlib.import_module(path)
-    except ModuleNotFoundError:
-        parent, _, name = path.rpartition(".")
-        offered = getattr(_public_module(parent), name, None) if parent else None
-        if not isinstance(offered, ModuleType):
-            raise
-        return offered
-
-
-def _of_name(entry: Entry) -> Iterator[str]:
-    """Check one name. If its module or class is gone, only that is reported."""
-    try:
-        module = _public_module(entry.module)
-    except ModuleNotFoundError as error:
-        if str(error.name).partition(".")[0] == entry.module.partition(".")[0]:
-            yield f"{entry.module} is gone"
-        return  # otherwise, the module needs an extra or another operating system
-    name, _, member = entry.name.partition(".")
-    if not name:
-        return
-    if not hasattr(module, name):
-        yield f"{entry.module}.{name} is gone"
-        return
-    where, value = f"{entry.module}.{entry.name}", getattr(module, name)
-    if not member:
-        yield from _compare(where, entry, describe(value))
-    elif inspect.isclass(value) and has_member(value, member):
-        now = describe_member(value, member)
-        yield from _compare(where, entry, now)
-    elif inspect.isclass(value):
-        yield f"{where} is gone"
-
-
-def has_member(cls: type, member: str) -> bool:
-    """Return whether a class or its instances have a member."""
-    if any(member in vars(base) for base in cls.__mro__):
-        return True
-    return any(member in _attributes(base) for base in cls.__mro__)
-
-
-@cache
-def _attributes(cls: type) -> set[str]:
-    """Return the annotated fields of a class, and the attributes that its methods set on `self`."""
-    names = set(inspect.get_annotations(cls))
-    for method in vars(cls).values():
-        if inspect.isfunction(method):
-            names.update(_set_on_self(inspect.unwrap(method).__code__))
-    return names
-
-
-def _set_on_self(code: CodeType) -> Iterator[str]:
-    loaded: Any = None
-    for instruction in dis.get_instructions(code):
-        # Newer Pythons load two variables with one instruction.
-        target = loaded[-1] if isinstance(loaded, tuple) and loaded else loaded
-        if instruction.opname == "STORE_ATTR" and target == "self":
-            yield instruction.argval
-        if instruction.opname != "EXTENDED_ARG":
-            loaded = instruction.argval
-    for inner in code.co_consts:
-        if isinstance(inner, CodeType):
-            yield from _set_on_self(inner)
-
-
-def _compare(where: str, was: Entry, now: tuple[str, str]) -> Iterator[str]:
+def _compare(where: str, was: Entry, now: Entry) -> Iterator[str]:
     """Compare the kind and the arguments of a name that still exists."""
     kind, *bases = was.kind.split(":")
-    kind_now, *bases_now = now[0].split(":")
-    is_field = kind == "value" and "." in was.name
-    if kind == "function" and kind_now == "class":
-        kind_now = kind  # it is called in the same way
-    if kind != kind_now and (kind != "value" or (is_field and kind_now == "function")):
+    kind_now, *bases_now = now.kind.split(":")
+    if kind != kind_now and not (kind == "function" and kind_now in CALLABLE_KINDS):
         yield f"{where} was a {kind} and is a {kind_now}"
         return
     for base in set(bases) - set(bases_now):
         yield f"{where} can no longer be caught as {base}"
-    if was.takes and now[1] and was.takes != now[1]:
-        yield from _of_call(where, was.takes, now[1])
+    if not was.takes or not now.takes:
+        return
+    old, new = _arguments(was.takes), _arguments(now.takes)
+    if kind == "tuple" and len(old.positional) != len(new.positional):
+        yield f"{where} has {len(new.positional)} fields, and had {len(old.positional)}"
+    yield from _of_call(where, old, new)
 
 
 # -- arguments -------------------------------------------------------------------------------------
@@ -147,9 +80,8 @@ def _arguments(signature: str) -> Arguments:
     )
 
 
-def _of_call(where: str, old: str, new: str) -> Iterator[str]:
+def _of_call(where: str, was: Arguments, now: Arguments) -> Iterator[str]:
     """Every valid call must stay valid and have the same meaning."""
-    was, now = _arguments(old), _arguments(new)
     for name in was.named:
         if name not in now.named and not now.takes_any_name:
             yield f"{where}() no longer takes {name}"

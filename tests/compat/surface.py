@@ -1,42 +1,34 @@
-"""The public interface of k8sedu as lines of text, and how to record it for a release:
+"""The public interface of k8sedu as lines of text. To record it for a release:
 
-    PYTHONPATH=tests python -m compat.surface VERSION COMMIT
+    PYTHONPATH=tests:docs python -m compat.surface > tests/compat/VERSION/api.txt
 
-Public is what the API reference lists, and every command. The lists of releases up to 0.4.0 have
-every name without a leading underscore. A release's `api.txt` has a heading for each module, then a
-line for each name:
+Public is what the API reference lists, and every command. The text has a heading for each module,
+then a line for each name:
 
-    [k8sedu.raft.log]
+    [k8sedu.raft]
     Log class (snapshot, *, limit=64)
     Log.append function (entry)
     Log.last_index value
-
-A line that an earlier release already has is not repeated, because all releases are checked.
-
-This file imports k8sedu only inside functions, so that it can describe the code of any commit.
 """
 
 import ast
-import importlib
 import inspect
 import json
-import subprocess
 import sys
-import tarfile
-import tempfile
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
-from functools import partial
-from io import BytesIO
+from functools import cache, partial
 from pathlib import Path
+from pkgutil import resolve_name
 from types import ModuleType
 from typing import Any, NamedTuple
 
 import click
+from generator import api
 
-from compat.tuples import format_lengths
+from k8sedu.cli import main
 
-HERE = Path(__file__).parent
+SETTINGS_FILE = Path(__file__).parents[2] / "docs/reference/api/settings.txt"
 COMMANDS = "commands"
 """The heading of the commands. Their names are the typed words, joined by dots."""
 VALUES = {"text": str, "number": int | float, "mapping": Mapping}
@@ -66,12 +58,20 @@ def describe(value: Any, *, skip: int = 0) -> tuple[str, str]:
         bases = [base.__name__ for base in value.__mro__[1:-3]]
         return ":".join(["error", *bases]), _signature(value, skip)
     if inspect.isclass(value):
-        return "class", _signature(value, skip)
+        is_unpacked = issubclass(value, tuple) and value not in list_settings()
+        return "tuple" if is_unpacked else "class", _signature(value, skip)
     if inspect.isroutine(value) or isinstance(value, partial) or hasattr(value, "__signature__"):
         return "function", _signature(value, skip)
     if type(value) in (tuple, list, set, frozenset):
         return "collection", ""
     return next((kind for kind, types in VALUES.items() if isinstance(value, types)), "value"), ""
+
+
+@cache
+def list_settings() -> list[type]:
+    """Return the named tuples that the reference describes as settings. They may gain fields."""
+    lines = SETTINGS_FILE.read_text(encoding="utf-8").splitlines()
+    return [resolve_name(line) for line in lines if not line.startswith("#")]
 
 
 def describe_member(cls: type, name: str) -> tuple[str, str]:
@@ -133,7 +133,7 @@ def _default(value: Any) -> str:
 def commands() -> dict[str, str]:
     """Return the flags of each command, by its name in `api.txt`."""
     found = {}
-    waiting = [("k8sedu", importlib.import_module("k8sedu.cli").main)]
+    waiting = [("k8sedu", main)]
     while waiting:
         name, command = waiting.pop()
         flags = {flag: facts for each in command.params for flag, facts in _flags(each)}
@@ -175,10 +175,10 @@ def entries_of(path: str, values: Mapping[str, Any]) -> Iterator[Entry]:
                 yield Entry(path, f"{name}.{member}", *describe_member(value, member))
 
 
-def entries_of_reference() -> Iterator[Entry]:
-    """Yield what the API reference lists."""
-    from generator import api
-
+def list_public_entries() -> Iterator[Entry]:
+    """Yield the commands, and what the API reference lists."""
+    for name, flags in commands().items():
+        yield Entry(COMMANDS, name, "command", flags)
     for path in api.modules():
         values = api.members(path)
         for entry in entries_of(path, values):
@@ -216,16 +216,6 @@ def _members(cls: type) -> set[str]:
     return {name for name in names if not name.startswith("_")}
 
 
-def _all_entries(root: Path) -> Iterator[Entry]:
-    """Yield the interface of the k8sedu in a folder. No other k8sedu may be loaded."""
-    sys.path[:0] = [str(root), str(root / "docs")]
-    package = importlib.import_module("k8sedu")
-    assert Path(package.__path__[0]).parent == root, f"{package} is not the code of the release"
-    yield from entries_of_reference()
-    for name, flags in commands().items():
-        yield Entry(COMMANDS, name, "command", flags)
-
-
 # -- api.txt ---------------------------------------------------------------------------------------
 
 
@@ -251,46 +241,5 @@ def parse(text: str) -> Iterator[Entry]:
             yield Entry(module, "", "module")
 
 
-def recorded(*, before: str | None = None) -> list[Entry]:
-    """Return the entries of all releases, or of those before a version."""
-    files = sorted(HERE.glob("*/api.txt"))
-    if before is not None:
-        files = [file for file in files if _numbers(file.parent.name) < _numbers(before)]
-    return [entry for file in files for entry in parse(file.read_text(encoding="utf-8"))]
-
-
-def list_full_names(entries: Iterable[Entry]) -> list[str]:
-    """Return the names as a program writes them, without the modules and the commands."""
-    return [
-        f"{entry.module}.{entry.name}"
-        for entry in entries
-        if entry.name and entry.module != COMMANDS
-    ]
-
-
-def _numbers(version: str) -> list[int]:
-    return [int(number) for number in version.split(".")]
-
-
-def record(version: str, commit: str) -> None:
-    """Write the `api.txt` and the `tuples.txt` of a release from its commit."""
-    assert _numbers(version) >= [0, 5], f"the list of {version} has every name, and stays as it is"
-    archive = subprocess.run(
-        ["git", "archive", commit], cwd=HERE.parents[1], stdout=subprocess.PIPE, check=True
-    )
-    with (
-        tempfile.TemporaryDirectory() as folder,
-        tarfile.open(fileobj=BytesIO(archive.stdout)) as tar,
-    ):
-        tar.extractall(folder, filter="data")
-        entries = set(_all_entries(Path(folder)))
-        lengths = format_lengths(list_full_names(entries))
-    found = sys.modules["k8sedu"].__version__
-    assert found == version, f"{commit} is release {found}, expected {version}"
-    text = as_text(entries - set(recorded(before=version)))
-    (HERE / version / "api.txt").write_text(text, encoding="utf-8", newline="\n")
-    (HERE / version / "tuples.txt").write_text(lengths, encoding="utf-8", newline="\n")
-
-
 if __name__ == "__main__":
-    record(*sys.argv[1:])
+    sys.stdout.buffer.write(as_text(set(list_public_entries())).encode())

@@ -1,64 +1,56 @@
-"""Tests for the public interface: every name and call of an earlier release still works unless
-`removed.txt` says why not, and the comparison finds each incompatible change.
+"""Tests for the public interface: a name of the last release's API reference goes or changes only
+with a step in the changelog, and the comparison finds each incompatible change.
 """
 
 import importlib
 import json
-import subprocess
 import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 
-from compat import surface, tuples
-from compat.breaks import breaks
-from compat.stored import HERE, RELEASES, name_of, stored
+from compat import surface
+from compat.breaks import list_breaks
+from compat.stored import HERE, RELEASES
 from compat.surface import Entry
 
-
-def test_the_next_list_has_only_the_reference() -> None:
-    """An internal name of a listed module is not recorded, and what is recorded can be checked."""
-    entries = list(surface.entries_of_reference())
-    names = {f"{entry.module}:{entry.name}" for entry in entries}
-    assert names >= {
-        "k8sedu.raft:simulate",
-        "k8sedu.raft:Config.pre_vote",
-        "k8sedu.trace:Trace.where",
-        "k8sedu.raft.paper:",
-        "k8sedu.kube.api.quantity:parse",
-    }
-    assert sum(entry.module == "k8sedu.kube.api.quantity" for entry in entries) == 2
-    assert "k8sedu.raft.sim.world:" not in names
-    assert breaks(entries, {}) == set()
+LAST_RELEASE = RELEASES[-1]
 
 
-PRINT_CHANGED_TUPLES = """import json, sys
-sys.path.append(sys.argv[1])
-from compat import tuples
-print(json.dumps(sorted(tuples.list_changes(tuples.parse_lengths(sys.stdin.read())))))"""
+def read_removals() -> dict[str, str]:
+    """Return each indented sentence of `removed.txt`, with the changelog's words above it."""
+    steps, step = {}, ""
+    for line in (HERE / "removed.txt").read_text(encoding="utf-8").splitlines():
+        if line.startswith(" "):
+            steps[line.strip()] = step
+        elif not line.startswith("#"):
+            step = line
+    return steps
 
 
-@pytest.mark.parametrize("file", stored("tuples.txt"), ids=name_of)
-def test_a_returned_tuple_keeps_its_length(file: Path) -> None:
-    """A program that unpacks a result keeps working. Only settings may gain fields."""
-    done = subprocess.run(
-        [sys.executable, "-c", PRINT_CHANGED_TUPLES, str(HERE.parent)],
-        input=file.read_bytes(),
-        stdout=subprocess.PIPE,
-        check=True,
+def test_every_break_is_listed() -> None:
+    """What no longer works is exactly what `removed.txt` lists. `--accept` changes nothing here."""
+    released = surface.parse((LAST_RELEASE / "api.txt").read_text(encoding="utf-8"))
+    broken = list_breaks(released, surface.list_public_entries())
+    listed = read_removals().keys()
+    unlisted = "".join(f"\n    {sentence}" for sentence in sorted(broken - listed))
+    assert not unlisted, (
+        f"programs of {LAST_RELEASE.name} break; undo the change, or write a step in CHANGELOG.md"
+        f" and add these lines to removed.txt:{unlisted}"
     )
-    assert json.loads(done.stdout) == []
+    outdated = "".join(f"\n    {sentence}" for sentence in sorted(listed - broken))
+    assert not outdated, f"delete these lines from removed.txt; they no longer apply:{outdated}"
 
 
-def test_the_latest_release_has_its_tuples() -> None:
-    """The list has classes, results and fields, but no settings."""
-    lengths = tuples.parse_lengths((RELEASES[-1] / "tuples.txt").read_text(encoding="utf-8"))
-    assert lengths["k8sedu.raft.Entry"] == [4]
-    assert lengths["k8sedu.workload.Workload.job_of"] == [9]
-    assert lengths["k8sedu.workload.Workload.jobs"] == [9]
-    assert "k8sedu.raft.Config" not in lengths
-    assert all(map(tuples.is_named_tuple, tuples.list_settings()))
+def test_every_break_has_a_step_in_the_changelog() -> None:
+    """Each group of `removed.txt` quotes a step from the sections after the last release."""
+    changelog = (HERE.parents[1] / "CHANGELOG.md").read_text(encoding="utf-8")
+    unreleased = changelog[: changelog.index(f"\n## {LAST_RELEASE.name} ")]
+    words = " ".join(unreleased.split())
+    for sentence, step in read_removals().items():
+        assert len(step.split()) >= 5, f"quote at least five words of a step above {sentence!r}"
+        assert step in words, f"CHANGELOG.md has no step {step!r} since {LAST_RELEASE.name}"
 
 
 # -- planted changes -------------------------------------------------------------------------------
@@ -95,6 +87,7 @@ PLANTED = [
     (", *, frames=True", "", ["run() no longer takes frames"]),
     ("LEADER", "PRIMARY", ["Role.LEADER is gone"]),
     ("term:", "epoch:", ["Entry() no longer takes term", "Entry.term is gone"]),
+    ("index: int", "index: int; data: str = ''", ["Entry has 3 fields, and had 2"]),
     ("class Node:", "class Server:", ["Node is gone"]),
     ("self.log", "self._log", ["Node.log is gone"]),
     ("def tick", "def step", ["Node.tick is gone"]),
@@ -102,7 +95,6 @@ PLANTED = [
     ("    @property\n", "", ["Node.is_up was a value and is a function"]),
     ("(ValueError)", "(Exception)", ["LogError can no longer be caught as ValueError"]),
     ("frames=True", "frames=True, check=False", []),
-    ("    index: int\n", "    index: int\n    data: str = ''\n", []),
     ("class Node:", "def stop(): pass\nclass Node:", []),
 ]
 Plant = Callable[[str], list[Entry]]
@@ -135,54 +127,13 @@ def test_a_planted_change_is_found(plant: Plant, old: str, new: str, sentences: 
     """Each incompatible change of the code is reported, and no addition is."""
     assert RELEASED.count(old) == 1
     released = plant(RELEASED)
-    plant(RELEASED.replace(old, new))
-    assert breaks(released, {}) == {f"planted.{sentence}" for sentence in sentences}
+    changed = plant(RELEASED.replace(old, new))
+    assert list_breaks(released, changed) == {f"planted.{sentence}" for sentence in sentences}
 
 
-WITH_TUPLES = """
-from __future__ import annotations
-from typing import NamedTuple
-class _Vote(NamedTuple):
-    voter: str
-class Entry(NamedTuple):
-    term: int
-Pair = tuple[int, int]
-def split() -> tuple[str, str]: pass
-def pair() -> Pair | None: pass
-def names() -> tuple[str, ...]: pass
-class Node:
-    last: Entry
-    @property
-    def votes(self) -> list[_Vote]: pass
-"""
-
-
-@pytest.mark.parametrize(
-    ("old", "new", "names"),
-    [
-        ("term: int", "term: int; data: str = ''", {"Entry", "Node.last"}),
-        ("voter: str", "voter: str; term: int = 0", {"Node.votes"}),
-        ("tuple[str, str]", "tuple[str, str, str]", {"split"}),
-        ("tuple[int, int]", "tuple[int]", {"pair"}),
-        ("tuple[str, ...]", "list[str]", set()),
-        ("term: int", "term: float", set()),
-    ],
-)
-def test_a_planted_field_is_found(plant: Plant, old: str, new: str, names: set[str]) -> None:
-    """A tuple of another length is reported wherever a program can get it."""
-    text = tuples.format_lengths(surface.list_full_names(plant(WITH_TUPLES)))
-    plant(WITH_TUPLES.replace(old, new))
-    changes = tuples.list_changes(tuples.parse_lengths(text))
-    assert {change.split()[0] for change in changes} == {f"planted.{name}" for name in names}
-
-
-def test_a_removed_module_is_reported_once(plant: Plant, tmp_path: Path) -> None:
+def test_a_removed_module_is_reported_once(plant: Plant) -> None:
     """The names inside the module need no lines of their own."""
-    released = plant(RELEASED)
-    (tmp_path / "planted.py").unlink()
-    del sys.modules["planted"]
-    importlib.invalidate_caches()
-    assert breaks(released, {}) == {"planted is gone"}
+    assert list_breaks(plant(RELEASED), []) == {"planted is gone"}
 
 
 @pytest.mark.parametrize(
@@ -200,5 +151,5 @@ def test_a_removed_module_is_reported_once(plant: Plant, tmp_path: Path) -> None
 def test_a_changed_command_is_found(flags: object, sentence: str) -> None:
     """A flag is recorded as: required, number of values, repeatable, choices."""
     released = Entry("commands", "k8sedu.run", "command", '{"--to":[0,1,1,["a","b"]]}')
-    today = {} if flags is None else {"k8sedu.run": json.dumps(flags)}
-    assert breaks([released], today) == ({f"`k8sedu run` {sentence}"} if sentence else set())
+    today = [] if flags is None else [released._replace(takes=json.dumps(flags))]
+    assert list_breaks([released], today) == ({f"`k8sedu run` {sentence}"} if sentence else set())
