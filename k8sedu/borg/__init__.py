@@ -14,7 +14,7 @@ Read in this order:
 
     from k8sedu import borg
     trace = borg.simulate("at 9s crash m2; at 12s crash master", seed=5)
-    borg.views.play(trace)
+    trace.play()
 """
 
 from typing import TYPE_CHECKING

@@ -5,7 +5,7 @@ from k8sedu.trace.verbs import Verbs, View
 VERBS = Verbs(
     {
         "scheduling": View(
-            animation="k8sedu.borg.views:film",
+            animation="k8sedu.borg.views.schedule:film",
             chart="k8sedu.workload.views.placement_chart:placement_timeline",
             graph="k8sedu.workload.views.placement_data:placement_graph",
             lab="k8sedu.borg.lab:continue_run",
@@ -20,7 +20,7 @@ VERBS = Verbs(
             chart="k8sedu.borg.views.usage.chart:usage_chart",
             table="k8sedu.borg.views.usage.chart:usage_table",
         ),
-        "architecture": View(animation="k8sedu.borg.views:architecture_film"),
+        "architecture": View(animation="k8sedu.borg.views.architecture:architecture_film"),
         "messages": View(animation="k8sedu.borg.lab.messages:message_film"),
         "failovers": View(chart="k8sedu.borg.views.charts:failover_chart"),
     },

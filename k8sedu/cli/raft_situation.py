@@ -117,7 +117,7 @@ def _write_target(
 
     style = {key: options[key] for key in ("language", "theme")}
     if option == "animation":
-        player = raft.views.play(run, **style)
+        player = run.play(**style)
         if options["short"]:
             player = player.short()
         player.save(path)

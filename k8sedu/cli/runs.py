@@ -19,7 +19,7 @@ such traces, use `k8sedu schedule`.
 import importlib
 import re
 import warnings
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
@@ -41,7 +41,7 @@ from k8sedu.workload import Workload
 from k8sedu.workload.readers import plain
 
 if TYPE_CHECKING:
-    from k8sedu.stage import Player
+    pass
 
 DEFAULT_MANAGER = "borg"
 """The default manager of a workload: it has priorities, and reschedules the tasks of a failed
@@ -51,9 +51,7 @@ DURATION_MS = 45_000
 
 
 class System(NamedTuple):
-    """A system and its package, which has `views.play`, and `run_scenario` if the system has its
-    own scenarios.
-    """
+    """A system and its package, which has `run_scenario` if the system has its own scenarios."""
 
     package: str
     has_scenarios: bool = False
@@ -243,16 +241,6 @@ def run_scenario(plan: Scenario, file: Path | None = None) -> Trace:
             f"{plan.name}: {plan.system!r} does not support scenarios; use one of {supported}"
         )
     return _run_under_manager(plan, None)
-
-
-def player_of(name: str) -> Callable[..., Player]:
-    """Return the function that shows a run of this system.
-
-    Raises:
-        PlayError: the system does not exist.
-    """
-    play: Callable[..., Player] = importlib.import_module(f"{system_of(name).package}.views").play
-    return play
 
 
 def system_of(name: str) -> System:

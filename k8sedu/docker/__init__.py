@@ -14,7 +14,7 @@ Read in this order:
     from k8sedu import docker
     run = "docker run -d -p 8080:8080 --name tomcat tomcat"
     trace = docker.simulate([run, "outside curl 192.168.0.10:8080"])
-    docker.views.play(trace)
+    trace.play()
 """
 
 from typing import TYPE_CHECKING

@@ -43,7 +43,6 @@ if TYPE_CHECKING:
     from k8sedu.etcd.revision import Revision as Revision
     from k8sedu.etcd.serving.gateway import serve as serve
     from k8sedu.etcd.sim import Clients as Clients
-    from k8sedu.etcd.sim import fork as fork
     from k8sedu.etcd.sim import rerun as rerun
     from k8sedu.etcd.sim import run_commands as run_commands
     from k8sedu.etcd.sim import run_scenario as run_scenario

@@ -74,8 +74,6 @@ if TYPE_CHECKING:
 
     requests = _pod_resources
 
-    status = errors  # the older name
-
 register("kube", "k8sedu.kube.sim.lines:LINES")  # the commands of a scenario with `system kube`
 
-attach(__name__, "status")
+attach(__name__)

@@ -7,15 +7,17 @@ VERBS = Verbs(
     {
         "cluster": View(
             animation="k8sedu.kube.views.cluster.film:cluster_film",
-            chart="k8sedu.kube.views:pod_timeline",
+            chart="k8sedu.kube.views.cluster.charts:pod_timeline",
             table="k8sedu.kube.views:table",
             lab="k8sedu.kube.lab.opening:continue_run",
         ),
         "scaling": View(
-            animation="k8sedu.kube.views:scaling_film", chart="k8sedu.kube.views:scaling_timeline"
+            animation="k8sedu.kube.views.scaling_film:scaling_film",
+            chart="k8sedu.kube.views:scaling_timeline",
         ),
         "ordinals": View(
-            animation="k8sedu.kube.views:ordinals_film", chart="k8sedu.kube.views:ordinal_timeline"
+            animation="k8sedu.kube.views.ordinals:ordinals_film",
+            chart="k8sedu.kube.views.ordinal_charts:ordinal_timeline",
         ),
         "trees": View(animation="k8sedu.kube.lab.following:tree_animation"),
         "scheduling": View(
@@ -30,11 +32,12 @@ VERBS = Verbs(
         "terms": View(animation="k8sedu.kube.lab.following:term_animation"),
         "follow": View(animation="k8sedu.kube.lab.following:follow_film"),
         "routing": View(animation="k8sedu.kube.lab.following:routing_animation"),
-        "rollout": View(chart="k8sedu.kube.views:rollout_timeline"),
-        "jobs": View(chart="k8sedu.kube.views:job_timeline"),
-        "daemons": View(chart="k8sedu.kube.views:node_timeline"),
+        "rollout": View(chart="k8sedu.kube.views.cluster.charts:rollout_timeline"),
+        "jobs": View(chart="k8sedu.kube.views.work_charts:job_timeline"),
+        "daemons": View(chart="k8sedu.kube.views.work_charts:node_timeline"),
         "objects": View(
-            chart="k8sedu.kube.views:object_map", graph="k8sedu.kube.views:object_graph"
+            chart="k8sedu.kube.views.object_chart:object_map",
+            graph="k8sedu.kube.views:object_graph",
         ),
         "causes": View(graph="k8sedu.kube.views.graphs:causes_until"),
     },

@@ -11,10 +11,11 @@ from importlib import import_module
 from types import FunctionType, ModuleType
 
 from k8sedu.loading.suggestions import did_you_mean, no_attribute, suggests_keywords
-from k8sedu.loading.unlisted import unlisted_in
 
 NOT_WRAPPED = ("k8sedu.stage", "k8sedu.homework", "k8sedu.kube.validation")
 """Packages whose functions run for each shape, check or object, where an extra call would count."""
+RUN_VERBS = ("play", "plot", "fork")
+"""Methods of a run that users tend to look for in its package."""
 TAKES_ANY_KEYWORD = 0x08
 """The flag of a function with `**keywords`, which `inspect` calls CO_VARKEYWORDS."""
 
@@ -64,7 +65,7 @@ def list_own_names(module: ModuleType) -> None:
     name = module.__name__
     vars(module).setdefault(
         "__dir__",
-        lambda: sorted({*special_names(name), *_find_own_names(module)} - unlisted_in(name)),
+        lambda: sorted({*special_names(name), *_find_own_names(module)}),
     )
 
 
@@ -112,8 +113,8 @@ def suggest_keywords(module: ModuleType, names: Iterable[str]) -> None:
 def missing(module: str, name: str) -> AttributeError:
     """Return the error about a name that a module does not have.
 
-    >>> print(missing("k8sedu.raft", "play"))
-    module 'k8sedu.raft' has no attribute 'play'; did you mean raft.views.play?
+    >>> print(missing("k8sedu.raft", "log_table"))
+    module 'k8sedu.raft' has no attribute 'log_table'; did you mean raft.views.log_table?
     """
     return no_attribute(
         f"module {module!r}", name, lambda: _suggest_fix(import_module(module), name)
@@ -122,6 +123,8 @@ def missing(module: str, name: str) -> AttributeError:
 
 def _suggest_fix(module: ModuleType, name: str) -> str:
     """Return where the name is, if it is in a neighboring module, or else a similar name."""
+    if name in RUN_VERBS:
+        return f"; did you mean run.{name}(), where run is the result of simulate()?"
     owners = [
         neighbor for neighbor in _list_neighbors(module) if name in _list_public_names(neighbor)
     ]
@@ -162,5 +165,4 @@ def _is_submodule(module: ModuleType, name: str) -> bool:
 
 
 def _list_public_names(module: ModuleType) -> list[str]:
-    names = sorted({*dir(module), *unlisted_in(module.__name__)})
-    return [name for name in names if not name.startswith("_")]
+    return [name for name in dir(module) if not name.startswith("_")]

@@ -34,7 +34,6 @@ from functools import cache
 from types import ModuleType
 
 from k8sedu.loading import contents
-from k8sedu.loading.unlisted import unlisted_in
 
 
 def attach(package: str, *own: str) -> None:
@@ -79,7 +78,7 @@ def attach(package: str, *own: str) -> None:
         return value
 
     def list_names() -> list[str]:
-        return sorted({*contents.special_names(package), *sources(), *own} - unlisted_in(package))
+        return sorted({*contents.special_names(package), *sources(), *own})
 
     vars(module).update(__getattr__=load, __dir__=list_names, _sources=sources)
     module.__class__ = _Package

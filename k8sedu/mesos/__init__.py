@@ -12,7 +12,7 @@ Read in this order:
 
     from k8sedu import mesos
     trace = mesos.simulate("at 9s crash m2", seed=5)
-    mesos.views.play(trace)
+    trace.play()
 """
 
 from typing import TYPE_CHECKING

@@ -22,7 +22,6 @@ from typing import TYPE_CHECKING
 from k8sedu.loading.lazy import attach
 
 if TYPE_CHECKING:
-    from k8sedu.protocol import views as views
     from k8sedu.protocol.counterexample import Counterexample as Counterexample
     from k8sedu.protocol.counterexample import Result as Result
     from k8sedu.protocol.errors import BrokenError as BrokenError

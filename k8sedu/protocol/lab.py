@@ -10,7 +10,6 @@ from dataclasses import replace
 from typing import Any, cast
 
 from k8sedu.language import Words
-from k8sedu.protocol import views
 from k8sedu.protocol.counterexample import Counterexample, Result
 from k8sedu.protocol.errors import Violation
 from k8sedu.protocol.examples.catalog import system_of
@@ -18,12 +17,13 @@ from k8sedu.protocol.node import Node
 from k8sedu.protocol.sim.by_hand import ManualRun, Move, moves_of
 from k8sedu.protocol.sim.replayed import trace_of
 from k8sedu.protocol.system import System
+from k8sedu.protocol.views.film import film as protocol_film
 from k8sedu.protocol.views.tray import MENUS
 from k8sedu.stage.animation.document import Button, Document
 from k8sedu.stage.animation.excerpts import cut_film
 from k8sedu.stage.widgets.explore import Event, Explorer, opens, records_call
 from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
-from k8sedu.stage.widgets.player import Player
+from k8sedu.stage.widgets.player import Player, player_of
 from k8sedu.stage.widgets.sentence import Sentence
 from k8sedu.trace import Trace
 
@@ -34,12 +34,15 @@ CONTROLS = (
 )
 
 
+_play_trace = player_of(protocol_film, "play")
+
+
 def play(run: Trace | Counterexample | Result | None, **options: Any) -> Player:
     """Animate a counterexample, the result of a search, or a run from `simulate` or a lab.
 
     The player's `.save("run.html")` writes one file; so do .pptx, .pdf, .gif, .svg and more. The
     options are `title`, `advice`, `variables`, `every_step`, `start_ms`, `end_ms`, `language` and
-    `theme`; see `views.film`. A counterexample opens on its violation, and a search that found
+    `theme`. A counterexample opens on its violation, and a search that found
     nothing shows its sentence.
     """
     if isinstance(run, Result):
@@ -47,8 +50,8 @@ def play(run: Trace | Counterexample | Result | None, **options: Any) -> Player:
             return cast(Player, Sentence(run.sentence))
         return cast(Player, run.play(**options))
     if not isinstance(run, Counterexample):
-        return views.play(cast(Trace, run), **options)
-    player = views.play(trace_of(run), **options)
+        return _play_trace(cast(Trace, run), **options)
+    player = _play_trace(trace_of(run), **options)
     player.step = len(player.film.frames) - 1
     return player
 
@@ -107,7 +110,7 @@ class Laboratory(Explorer):
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return a period of the run without the tray of moves, in its form for slides."""
         run = replace(self.trace, parameters=self.trace.parameters.evolve(is_lab=False))
-        film = views.film(run, every_step=True)
+        film = protocol_film(run, every_step=True)
         return cut_film(film.lecture or film, start_ms=start_us / 1000, end_ms=end_us / 1000)
 
     def _handle_event(self, event: Event) -> Document:
@@ -130,7 +133,7 @@ class Laboratory(Explorer):
         return replace(self._build_film(), notice=describe_replaced_actions(len(old_moves) - step))
 
     def _build_film(self) -> Document:
-        film = views.film(self.trace)
+        film = protocol_film(self.trace)
         source = "\n".join(self.moves)
         last = len(film.frames) - 1
         return replace(film, menus=MENUS, controls=CONTROLS, source=source, start=last)

@@ -2,4 +2,4 @@
 
 from k8sedu.trace.verbs import Verbs, View
 
-VERBS = Verbs({"messages": View(animation="k8sedu.protocol.views:film")})
+VERBS = Verbs({"messages": View(animation="k8sedu.protocol.views.film:film")})

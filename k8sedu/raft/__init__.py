@@ -43,7 +43,6 @@ if TYPE_CHECKING:
     from k8sedu.raft.safety import invariants as invariants
     from k8sedu.raft.safety.checker import check as check
     from k8sedu.raft.sim import Clients as Clients
-    from k8sedu.raft.sim import fork as fork
     from k8sedu.raft.sim import run_scenario as run_scenario
     from k8sedu.raft.sim import scenario_of as scenario_of
     from k8sedu.raft.sim import simulate as simulate

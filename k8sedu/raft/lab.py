@@ -84,7 +84,7 @@ OLDER_ACTIONS = {
 
 @takes("title")
 class Laboratory(ScriptLab):
-    """An interactive Raft group. `trace` is the current run, for charts, tables and `raft.fork`.
+    """An interactive Raft group. `trace` is the current run, for charts, tables and forks.
 
     >>> laboratory = lab(size=3, seed=7)
     >>> leader = laboratory.trace.where("become_leader")[0].actor

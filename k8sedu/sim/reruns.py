@@ -5,7 +5,6 @@ A trace contains everything that its run depended on, so every run can be repeat
 has to define its parameters and how to run them:
 
     RERUNS = Reruns("raft", Parameters, read, run)
-    fork = RERUNS.fork
     rerun = RERUNS.rerun
 
 A release that corrects a model simulates some runs differently than the release that saved them. So
@@ -26,7 +25,7 @@ from typing import Any, NamedTuple, Protocol, SupportsIndex, cast
 
 from k8sedu.errors import warn_user
 from k8sedu.host.memory_guard import limit_run_memory
-from k8sedu.loading.suggestions import expected, suggests_keywords
+from k8sedu.loading.suggestions import expected
 from k8sedu.sim.checkpoints import Checkpoints
 from k8sedu.sim.durations import covering_ms, read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
@@ -146,7 +145,6 @@ class Reruns(NamedTuple):
             )
         return self._continue_run(trace, parameters, future_us)
 
-    @suggests_keywords
     def fork(
         self,
         trace: Trace,
@@ -162,7 +160,7 @@ class Reruns(NamedTuple):
 
         >>> from k8sedu import raft
         >>> trace = raft.simulate(size=3, seed=7, duration_ms=800)
-        >>> other = raft.fork(trace, trace.at_ms(500), ["at 600 crash n1"])
+        >>> other = raft.sim.RERUNS.fork(trace, trace.at_ms(500), ["at 600 crash n1"])
         >>> trace.fork_point(other) > trace.at_ms(500).index
         True
 

@@ -12,11 +12,11 @@ Read in this order:
 
     from k8sedu import swarm
     trace = swarm.simulate("at 9s crash m2", seed=5, strategy="binpack")
-    swarm.views.play(trace)
+    trace.play()
     web = swarm.Service("web", swarm.Spec("web:1"), replicas=6)
     update = swarm.update("web", image="web:2", at_ms=20_000)
     trace = swarm.simulate_services([web], orders=[update])
-    swarm.views.play_update(trace)
+    trace.play("update")
 """
 
 from typing import TYPE_CHECKING

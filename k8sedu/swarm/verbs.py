@@ -4,12 +4,13 @@ from k8sedu.trace.verbs import Verbs, View
 
 VERBS = Verbs(
     {
-        "scheduling": View(animation="k8sedu.swarm.views:film"),
-        "managers": View(chart="k8sedu.swarm.views:manager_timeline"),
+        "scheduling": View(animation="k8sedu.swarm.views.film:film"),
+        "managers": View(chart="k8sedu.swarm.views.charts:manager_timeline"),
         "update": View(
-            animation="k8sedu.swarm.views:update_film", chart="k8sedu.swarm.views:version_timeline"
+            animation="k8sedu.swarm.views.update:update_film",
+            chart="k8sedu.swarm.views.charts:version_timeline",
         ),
-        "slots": View(chart="k8sedu.swarm.views:slot_timeline"),
-        "tasks": View(table="k8sedu.swarm.views:task_table"),
+        "slots": View(chart="k8sedu.swarm.views.charts:slot_timeline"),
+        "tasks": View(table="k8sedu.swarm.views.charts:task_table"),
     },
 )

@@ -36,10 +36,10 @@ def test_a_raft_animation_costs_a_few_simulations(expect: Expect, clients: int, 
     faults = [f"at {DURATION_MS // 3} crash n5", f"at {DURATION_MS // 2} restart n5"]
     run = partial(raft.simulate, seed=7, duration_ms=DURATION_MS, faults=faults, clients=clients)
     trace = run()
-    built(raft.views.play, trace)  # loads the modules
+    built(Trace.play, trace)  # loads the modules
     what = f"building a Raft animation with {clients} clients / simulating it"
     expect(
-        lambda: built(raft.views.play, trace) / in_units(run),
+        lambda: built(Trace.play, trace) / in_units(run),
         {what: Target(goal=10, bound=bound)},
         turns=5,
     )
@@ -51,9 +51,9 @@ def test_ten_times_the_servers(expect: Expect) -> None:
         raft.simulate(size=size, seed=7, duration_ms=DURATION_MS // 3)
         for size in (SERVERS, 10 * SERVERS)
     )
-    built(raft.views.play, small)
+    built(Trace.play, small)
     expect(
-        lambda: built(raft.views.play, large) / built(raft.views.play, small),
+        lambda: built(Trace.play, large) / built(Trace.play, small),
         {f"a Raft animation of {10 * SERVERS} servers / of {SERVERS}": Target(goal=15, bound=15)},
         turns=3,
     )

@@ -30,7 +30,7 @@ IN_SMALL: dict[str, Any] = {"STEPS": (0, 0), "WIDTH": 100, "REPEATS": 1, "CHARTS
 def election() -> Player:
     """Return the short animation of an election, a crash and another election."""
     trace = raft.simulate(size=5, seed=7, duration_ms=1_300, faults=["at 900ms crash n5"])
-    return raft.views.play(trace).short()
+    return trace.play().short()
 
 
 def pages() -> Pages:

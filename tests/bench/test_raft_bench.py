@@ -44,7 +44,7 @@ def test_the_film_of_an_election(expect: Expect) -> None:
     faults = ["at 400 request x=4", "at 600 crash n5", "at 1200 restart n5"]
     trace = raft.simulate(size=5, seed=7, duration_ms=1_500, faults=faults)
     expect(
-        lambda: in_units(lambda: raft.views.play(trace).to_html()) / 1e6,
+        lambda: in_units(lambda: trace.play().to_html()) / 1e6,
         {"the film of an election / 1M SimPy timeouts": 0.19},
         turns=5,
     )

@@ -14,10 +14,12 @@ from support.picture_laws import said, shown
 from k8sedu.borg import views
 from k8sedu.borg.master.polling import load, loads
 from k8sedu.borg.sim import simulate
+from k8sedu.borg.views.architecture import architecture_film
 from k8sedu.borg.views.captions import SENTENCES
 from k8sedu.borg.views.cell_scene import architecture_scene
-from k8sedu.borg.views.charts import PHASES
+from k8sedu.borg.views.charts import PHASES, recovery_timeline
 from k8sedu.borg.views.layout import Layout
+from k8sedu.borg.views.schedule import film as borg_film
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.plots.alternative_text import read_description
@@ -58,7 +60,7 @@ def trace() -> Trace:
 @pytest.fixture(scope="module")
 def films(trace: Trace) -> list[Document]:
     """Return both films of the run."""
-    return [views.film(trace), views.architecture_film(trace)]
+    return [borg_film(trace), architecture_film(trace)]
 
 
 def test_every_scene_is_whole(films: list[Document]) -> None:
@@ -107,7 +109,7 @@ def test_the_architecture_describes_what_it_draws(films: list[Document]) -> None
 def test_a_log_grows_only_when_its_entry_arrives(trace: Trace) -> None:
     """An assignment that is still on its way to the master has changed nothing."""
     step = trace.where("place")[0]
-    frames = views.architecture_film(trace, start_ms=step.time_ms, end_ms=step.time_ms).frames
+    frames = architecture_film(trace, start_ms=step.time_ms, end_ms=step.time_ms).frames
     before, after = (trace[index].frame.more for index in (step.index - 1, step.index))  # type: ignore[union-attr]  # the run has pictures
     master = after.ready
     old, new = (f"log {parts.replicas[master].log}" for parts in (before, after))
@@ -120,7 +122,7 @@ def test_a_poll_is_shown_as_questions_reports_and_differences(trace: Trace) -> N
     """Each running borglet is polled and responds with its number of lines; only shards with
     changes send messages to the master.
     """
-    film = views.architecture_film(trace, start_ms=4_000, end_ms=4_000)
+    film = architecture_film(trace, start_ms=4_000, end_ms=4_000)
     pictures = [
         [shape for shape in frame.scene.shapes if isinstance(shape, Token)]
         for frame in film.frames
@@ -142,7 +144,7 @@ def test_a_poll_is_shown_as_questions_reports_and_differences(trace: Trace) -> N
 
 def test_a_silent_borglet_is_asked_and_says_nothing(trace: Trace) -> None:
     """The poll ends with a cross, and there is no report."""
-    film = views.architecture_film(trace, start_ms=6_000, end_ms=6_000)
+    film = architecture_film(trace, start_ms=6_000, end_ms=6_000)
     polls = [frame.scene for frame in film.frames if frame.kind in POLL_KINDS]
     assert any(shape.id == "message/poll/m2/lost" for shape in polls[1].shapes)
     assert not any(shape.id == "message/poll/m2" for shape in polls[2].shapes)
@@ -188,7 +190,7 @@ def test_charts_mark_faults_and_leaders_under_true_titles(trace: Trace) -> None:
     marks = {line.get_gid() for line in views.head_of_line({"one": trace}).lines}
     assert marks >= {"fault/5000000", "fault/8000000", "fault/12000000", elected}
     assert f"leader/{trace.where('become_leader')[0].time_us}" not in marks
-    ax = views.recovery_timeline({"one": trace})
+    ax = recovery_timeline({"one": trace})
     election_us = trace.where("become_leader")[1].time_us - 8_000_000
     marks = {line.get_gid() for line in ax.lines}
     assert marks == {"fault/0", "fault/4000000", f"leader/{election_us}"}
@@ -200,7 +202,7 @@ def test_charts_mark_faults_and_leaders_under_true_titles(trace: Trace) -> None:
     assert max(phases, key=phases.get) == "silence"
     assert ax.get_title(loc="left") == "Detecting the failure takes longest"
     stuck = simulate(duration_ms=3_000, faults=["at 1000 crash masters"], frames=False)
-    assert views.recovery_timeline({"one": stuck}).get_title(loc="left").startswith("No new master")
+    assert recovery_timeline({"one": stuck}).get_title(loc="left").startswith("No new master")
     plt.close("all")
 
 
@@ -227,18 +229,18 @@ def test_machines_of_the_architecture_fit_the_paper(machines: int, trace: Trace)
 def test_other_runs_and_empty_times_are_refused(trace: Trace) -> None:
     """The error contains the invalid value and what was expected."""
     other = Trace("mesos", 0, trace.parameters, tuple(trace))
-    for show in (views.film, views.architecture_film):
+    for show in (borg_film, architecture_film):
         with pytest.raises(ScheduleError, match=r"expected a trace from borg\.simulate"):
             show(other)
     with pytest.raises(ScheduleError, match="the run has no steps from 99000 to 99001 ms"):
-        views.architecture_film(trace, start_ms=99_000, end_ms=99_001)
+        architecture_film(trace, start_ms=99_000, end_ms=99_001)
 
 
 def test_the_films_save(trace: Trace, tmp_path: Path) -> None:
     """Each film is one self-contained file."""
     for name, player in {
-        "play": views.play(trace),
-        "architecture": views.architecture(trace, start_ms=0, end_ms=3_000),
+        "play": trace.play(),
+        "architecture": trace.play("architecture", start=0, end=3_000),
     }.items():
         assert player.save(tmp_path / f"{name}.html").stat().st_size > 10_000
 
@@ -252,7 +254,7 @@ def test_a_failover_falls_into_phases_that_add_up(trace: Trace) -> None:
         (ready - lost) / 1_000_000
     )
     assert phases["votes"] < 0.1 < phases["state"]
-    ax = views.recovery_timeline({"one": trace}, language="zh")
+    ax = recovery_timeline({"one": trace}, language="zh")
     assert len(ax.patches) == 2 * len(PHASES)
     plt.close("all")
 

@@ -157,7 +157,7 @@ def _write_code(page: Any) -> None:
     answer.get_by_text("raft, seed 7:").wait_for()
     answer.get_by_role("cell", name="become_leader").wait_for()
     for written, shown in (
-        ("raft.views.play(raft.simulate(size=group, duration_ms=50))", "Raft with 3 servers"),
+        ("raft.simulate(size=group, duration_ms=50).play()", "Raft with 3 servers"),
         ("\nraft.simulate(siez=3)", "line 2: unknown setting 'siez'"),
         ("import pandas", "line 1: this needs pandas, which is not available in a page"),
         ("etcd.serve()", "line 1: a page cannot serve other programs"),

@@ -20,11 +20,8 @@ pytestmark = pytest.mark.needs("chromium")
 FILM = """from k8sedu import raft
 from k8sedu.stage import together
 trace = raft.simulate(size=3, seed=7, duration_ms=300)
-raft.views.play(trace)"""
-PAIR = (
-    "together(raft.views.play(trace), raft.views.play(raft.simulate(size=3, seed=8,"
-    " duration_ms=300)))"
-)
+trace.play()"""
+PAIR = "together(trace.play(), raft.simulate(size=3, seed=8, duration_ms=300).play())"
 
 
 def hosts(page: Any) -> Any:

@@ -16,7 +16,7 @@ pytestmark = pytest.mark.needs("chromium")
 def test_each_repeat_plays_its_own_animation(watch: Callable[..., Watched], tmp_path: Path) -> None:
     """Two animations stand twice each. The page holds their data once, and shows all four."""
     films = {
-        title: raft.views.play(raft.simulate(size=size, seed=7, duration_ms=250), title=title)
+        title: raft.simulate(size=size, seed=7, duration_ms=250).play(title=title)
         for title, size in (("three", 3), ("five", 5))
     }
     order = ["three", "five", "five", "three"]

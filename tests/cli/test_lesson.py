@@ -83,7 +83,7 @@ def test_a_notebook_written_by_hand_is_kept(votes):
         ('q = lessons.ask("How long?\\n= 3 ms")', True),
         ('task("""Stop it.\nsolution: so""", check, on=lab)', True),
         ('TEXT = """Who?\n( ) a\n(x) b"""', True),
-        ("q.reveal(raft.views.play(run))", False),
+        ("q.reveal(run.play())", False),
     ],
 )
 def test_pages_and_decks_hide_a_cell_that_spells_out_an_answer(code, is_hidden):

@@ -9,7 +9,7 @@ from click.testing import CliRunner, Result
 
 from k8sedu import limits, scheduler
 from k8sedu.cli import main, play
-from k8sedu.cli.runs import SYSTEMS, player_of, run_of
+from k8sedu.cli.runs import SYSTEMS, run_of
 from k8sedu.course.managers import MANAGERS
 
 SCENARIO = "system raft\nsize 3\nseed 7\nduration_ms 700\nat 400 crash n1\n"
@@ -334,7 +334,7 @@ def test_the_suffix_and_the_options_reach_the_export(opened: list[str]) -> None:
     for _ in range(2):
         result = call("a.scenario", "-o", "a.svg", *words)
         assert result.exit_code == 0, result.output
-    player_of("raft")(play.run_of(Path("a.scenario"))).save(
+    play.run_of(Path("a.scenario")).play().save(
         "b.svg", short=True, steps=(1, 2), title=False, language="zh", theme="dark", width=300
     )
     assert (Path("a.svg").read_bytes(), opened) == (Path("b.svg").read_bytes(), [])

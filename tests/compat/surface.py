@@ -17,9 +17,8 @@ import json
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
-from functools import cache, partial
+from functools import partial
 from pathlib import Path
-from pkgutil import resolve_name
 from types import ModuleType
 from typing import Any, NamedTuple
 
@@ -28,7 +27,6 @@ from generator import api
 
 from k8sedu.cli import main
 
-SETTINGS_FILE = Path(__file__).parents[2] / "docs/reference/api/settings.txt"
 COMMANDS = "commands"
 """The heading of the commands. Their names are the typed words, joined by dots."""
 VALUES = {"text": str, "number": int | float, "mapping": Mapping}
@@ -58,20 +56,13 @@ def describe(value: Any, *, skip: int = 0) -> tuple[str, str]:
         bases = [base.__name__ for base in value.__mro__[1:-3]]
         return ":".join(["error", *bases]), _signature(value, skip)
     if inspect.isclass(value):
-        is_unpacked = issubclass(value, tuple) and value not in list_settings()
+        is_unpacked = issubclass(value, tuple) and value not in api.list_settings()
         return "tuple" if is_unpacked else "class", _signature(value, skip)
     if inspect.isroutine(value) or isinstance(value, partial) or hasattr(value, "__signature__"):
         return "function", _signature(value, skip)
     if type(value) in (tuple, list, set, frozenset):
         return "collection", ""
     return next((kind for kind, types in VALUES.items() if isinstance(value, types)), "value"), ""
-
-
-@cache
-def list_settings() -> list[type]:
-    """Return the named tuples that the reference describes as settings. They may gain fields."""
-    lines = SETTINGS_FILE.read_text(encoding="utf-8").splitlines()
-    return [resolve_name(line) for line in lines if not line.startswith("#")]
 
 
 def describe_member(cls: type, name: str) -> tuple[str, str]:

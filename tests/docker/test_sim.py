@@ -9,6 +9,8 @@ from hypothesis import strategies as st
 from k8sedu import docker
 from k8sedu.docker.commands import CommandError
 from k8sedu.docker.sim import DockerRunError
+from k8sedu.docker.views.charts import growth as docker_growth
+from k8sedu.docker.views.charts import port_table
 from k8sedu.sim.faults import FaultError, crash, request, restart
 from k8sedu.sim.scenario import Scenario, parse
 from k8sedu.trace import Frozen, Trace
@@ -35,7 +37,7 @@ def test_the_notes_example_of_two_peers() -> None:
         "peer1",
         "",
     ]
-    assert list(docker.views.port_table(trace).host_port) == [7051, 7053, 8051, 8053]
+    assert list(port_table(trace).host_port) == [7051, 7053, 8051, 8053]
 
 
 def test_that_containers_reach_only_their_host_is_not_true() -> None:
@@ -156,7 +158,7 @@ def test_with_a_crowd_conflicts_grow_faster_than_containers(seed: int) -> None:
     """The rules grow with the number of containers, and failed attempts grow faster: the last
     quarter needs more than the first.
     """
-    rows = docker.views.growth(
+    rows = docker_growth(
         docker.simulate(containers=40, insist=True, every_ms=100, seed=seed)
     ).set_index("containers")
     assert rows.conflicts[10] < rows.conflicts[40] - rows.conflicts[30]

@@ -8,6 +8,8 @@ import pytest
 from support.legibility import unreadable
 
 from k8sedu import Say, docker
+from k8sedu.docker.views.charts import address_timeline, growth_chart, port_table
+from k8sedu.docker.views.charts import growth as docker_growth
 from k8sedu.docker.views.film import PortsError, film
 from k8sedu.docker.views.layout import CONTAINERS, HEIGHT, ROWS, WIDTH
 from k8sedu.docker.views.moments import assign_stable_slots
@@ -95,7 +97,7 @@ def test_what_is_hidden_is_counted(crowd: Trace) -> None:
     ]
     assert len(shown) == CONTAINERS
     assert scene.find("shelf/more").text.en == "and 4 more containers"  # type: ignore[attr-defined]  # it is a label
-    rows = docker.views.port_table(crowd, step=len(crowd) - 3)
+    rows = port_table(crowd, step=len(crowd) - 3)
     assert scene.find("table/more").text.en == f"and {len(rows) - ROWS} more rows"  # type: ignore[attr-defined]  # it is a label
 
 
@@ -111,7 +113,7 @@ def test_the_film_saves_and_refuses_other_runs(peers: Trace, tmp_path: Path) -> 
     """The film is saved as one file; a run of a different system and one without frames have their
     own errors.
     """
-    assert docker.views.play(peers).save(tmp_path / "ports.html").stat().st_size > 10_000
+    assert peers.play().save(tmp_path / "ports.html").stat().st_size > 10_000
     for other in (Trace("raft", 0, peers.parameters, tuple(peers)), docker.simulate(frames=False)):
         with pytest.raises(PortsError, match=r"expected a trace from docker\.simulate with frames"):
             film(other)
@@ -119,8 +121,8 @@ def test_the_film_saves_and_refuses_other_runs(peers: Trace, tmp_path: Path) -> 
 
 def test_the_chart_of_growth_has_the_numbers_of_its_table(crowd: Trace) -> None:
     """There are three lines, each with its name and last value at its end."""
-    ax = docker.views.growth_chart(crowd, language="en")
-    rows = docker.views.growth(crowd)
+    ax = growth_chart(crowd, language="en")
+    rows = docker_growth(crowd)
     assert [list(line.get_ydata()) for line in ax.lines] == [
         list(rows[name]) for name in ("rules", "conflicts", "rows")
     ]
@@ -148,7 +150,7 @@ def test_an_address_belongs_to_one_container_at_a_time() -> None:
         ("a", "172.17.0.4"),
     ]
     assert spans[0][3] <= spans[1][2]
-    assert len(docker.views.address_timeline(trace).patches) == len(spans)
+    assert len(address_timeline(trace).patches) == len(spans)
 
 
 def test_the_table_of_a_run_has_a_row_per_step(peers: Trace) -> None:

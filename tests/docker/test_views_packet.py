@@ -7,7 +7,8 @@ from support.picture_laws import broken, said, shown
 from support.seeds import seeds
 
 from k8sedu import docker
-from k8sedu.docker.views import film, host_scene
+from k8sedu.docker.views import host_scene
+from k8sedu.docker.views.film import film
 from k8sedu.trace import Trace
 
 HOST = "192.168.0.10"

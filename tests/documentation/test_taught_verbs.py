@@ -6,8 +6,6 @@ from pathlib import Path
 import pytest
 from support.taught_names import names_in, teaching_texts
 
-from k8sedu.loading.unlisted import unlisted_in
-
 ROOT = Path(__file__).parents[2]
 TEXTS = {
     path.relative_to(ROOT): text
@@ -34,6 +32,14 @@ WITHOUT_A_VERB = {
     "configmaps_and_secrets.md": ["dict(before.files), commands="],
 }
 """File → the calls whose picture no verb gives."""
+NOT_FOR_RUNS = {
+    "k8sedu.etcd.views.play",
+    "k8sedu.etcd.views.term_revision_timeline",
+    "k8sedu.kube.views.play",
+    "k8sedu.kube.views.scaling_timeline",
+    "k8sedu.protocol.play",
+}
+"""The public functions that also accept a run, for which a verb does the same."""
 OLDER_KEYWORD = re.compile(
     r"\b(?:raft|etcd|borg|scheduler|service|proxy|kube)\.simulate\("
     r"(?:[^()]|\((?:[^()]|\([^()]*\))*\))*?\b(faults|commands|changes|duration_ms|duration_s)="
@@ -46,9 +52,7 @@ def find_older_forms(text: str) -> list[str]:
     names = {
         f"{module}.{name}"
         for module, name in names_in(text)
-        if name in unlisted_in(module)
-        or module == "k8sedu.sim.faults"
-        or (module, name) == ("k8sedu.protocol", "play")
+        if f"{module}.{name}" in NOT_FOR_RUNS or module == "k8sedu.sim.faults"
     }
     return sorted(names | {f"simulate({keyword}=)" for keyword in OLDER_KEYWORD.findall(text)})
 
@@ -74,8 +78,8 @@ def test_the_manual_uses_scripts_and_verbs(path: Path) -> None:
 @pytest.mark.parametrize(
     ("code", "expected"),
     [
-        ("from k8sedu import raft\nraft.views.play(run)", ["k8sedu.raft.views.play"]),
-        ("from k8sedu.docker import views\nviews.growth(run)", ["k8sedu.docker.views.growth"]),
+        ("from k8sedu import kube\nkube.views.play(run)", ["k8sedu.kube.views.play"]),
+        ("from k8sedu.etcd import views\nviews.play(run)", ["k8sedu.etcd.views.play"]),
         ("from k8sedu.sim.faults import crash", ["k8sedu.sim.faults.crash"]),
         ("etcd.simulate(\n    clients=Clients(), faults=lines\n)", ["simulate(faults=)"]),
         ("kube.simulate(web, commands=lines)", ["simulate(commands=)"]),

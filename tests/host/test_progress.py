@@ -191,7 +191,7 @@ def test_a_film_counts_its_steps(system: Any, monkeypatch: pytest.MonkeyPatch) -
     trace = system.simulate(duration_ms=500, **({"script": []} if system is proxy else {}))
     tasks: list[progress.Task] = []
     monkeypatch.setattr(progress, "task", lambda work, **_: nullcontext(tasks.append(work)))
-    total = len(system.views.play(trace).document["frames"])
+    total = len(trace.play().document["frames"])
     lines = {work.line(elapsed_s=1) for work in tasks}
     for phase in ("Drawing", "Encoding"):
         assert f"{phase} the animation: 100% ({total}/{total} steps), 1 s elapsed" in lines

@@ -9,7 +9,6 @@ import pytest
 
 from k8sedu import kube, mesos, raft, sim
 from k8sedu.loading.lazy import public_names
-from k8sedu.loading.unlisted import unlisted_in
 from k8sedu.raft.faults import FAULTS
 from k8sedu.sim import faults
 
@@ -25,17 +24,16 @@ def listed(value: object) -> set[str]:
 def test_the_tab_key_lists_only_public_names(system: str) -> None:
     """Helpers and modules that happen to be loaded are not listed."""
     package = importlib.import_module(f"k8sedu.{system}")
-    for module in (package, package.views):
+    for module in (package, getattr(package, "views", package)):
         assert all(hasattr(module, name) for name in public_names(module))
-        assert unlisted_in(module.__name__) <= set(public_names(module))
-        assert listed(module) == set(public_names(module)) - unlisted_in(module.__name__)
+        assert listed(module) == set(public_names(module))
 
 
 def test_other_names_still_work() -> None:
     """A name that is not listed can be imported and read."""
-    charts = importlib.import_module("k8sedu.raft.views.plots.charts")
-    assert "charts" not in dir(raft.views)
-    assert resolve_name("k8sedu.raft.views:charts") is charts
+    tables = importlib.import_module("k8sedu.raft.views.tables")
+    assert "tables" not in dir(raft.views)
+    assert resolve_name("k8sedu.raft.views:tables") is tables
 
 
 def test_a_module_without_a_table_lists_what_it_defines() -> None:
@@ -54,12 +52,12 @@ def test_faults_are_listed() -> None:
 @pytest.mark.parametrize(
     ("path", "advice"),
     [
-        ("raft:play", "did you mean raft.views.play?"),
-        ("mesos:play", "did you mean mesos.views.play?"),
+        ("raft:play", "did you mean run.play(), where run is the result of simulate()?"),
+        ("mesos:drf_ledger", "did you mean mesos.views.drf_ledger?"),
         ("etcd:crash", "did you mean sim.faults.crash?"),
         ("raft.views:simulate", "did you mean raft.simulate?"),
-        ("raft.views:timeline", "_timeline'?"),
-        ("mesos.views:paly", "did you mean 'play'?"),
+        ("raft.views:diagram", "_diagram'?"),
+        ("mesos.views:captoin", "did you mean 'caption'?"),
         ("kube:simualte", "did you mean 'simulate'?"),
         ("course:compare", "did you mean k8sedu.compare or course.managers.compare?"),
         ("sim.faults:crahs", "did you mean 'crash'?"),
@@ -76,5 +74,5 @@ def test_a_missing_name_gets_a_suggestion(path: str, advice: str) -> None:
 
 def test_public_functions_can_be_sent_to_other_processes() -> None:
     """A function that suggests keywords is the same object under each of its paths."""
-    for function in (raft.simulate, kube.simulate, mesos.views.share_timeline, raft.views.play):
+    for function in (raft.simulate, kube.simulate, mesos.views.ledger_film, raft.views.verdict):
         assert pickle.loads(pickle.dumps(function)) is function

@@ -7,7 +7,7 @@ from k8sedu.markup.needed import free_names, lines_for
 LESSON = (
     "from k8sedu import raft\nsize = 5",
     "run = raft.simulate(size=size)",
-    "raft.views.play(run)",
+    "run.play()",
     "def leader(run):\n    return run.where('become_leader')[0]",
     "run = raft.simulate(seed=2)",
     "faults = ['a']\nfaults.append('b')\nfaults[0] = 'c'\nfaults += ['d']",

@@ -9,7 +9,7 @@ from support.seeds import seeds
 
 from k8sedu import mesos
 from k8sedu.mesos.drf import fill
-from k8sedu.mesos.views import film, ledger_film, play, share_timeline
+from k8sedu.mesos.views import film, ledger_film, share_timeline
 from k8sedu.stage.scenes.shapes import Rect
 from k8sedu.trace import Trace
 from k8sedu.workload.views.film import ScheduleError
@@ -61,7 +61,7 @@ def test_every_step_is_said_in_both_languages(trace: Trace) -> None:
 
 def test_the_film_saves_and_refuses_other_runs(trace: Trace, tmp_path: Path) -> None:
     """The film is saved as one file; a run of a different system is rejected."""
-    assert play(trace).save(tmp_path / "mesos.html").stat().st_size > 10_000
+    assert trace.play().save(tmp_path / "mesos.html").stat().st_size > 10_000
     with pytest.raises(ScheduleError, match=r"expected a trace from mesos\.simulate"):
         film(Trace("borg", 0, trace.parameters, tuple(trace)))
 

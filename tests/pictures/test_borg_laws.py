@@ -12,6 +12,7 @@ from support.picture_laws import broken, illegible_in_chart, said
 from support.seeds import seeds
 
 from k8sedu import borg, scheduler
+from k8sedu.borg.views.schedule import film as borg_film
 from k8sedu.stage.plots.alternative_text import read_description
 from k8sedu.stage.scenes.descriptions import join_rows
 from k8sedu.stage.scenes.scene import walk
@@ -53,7 +54,7 @@ def read_tasks(text: str) -> set[str]:
 def test_the_description_agrees_with_the_run(seed: int) -> None:
     """After each placement, the rows have the tasks of the machines and of the queue."""
     run = simulate(seed)
-    film = borg.views.film(run)
+    film = borg_film(run)
     # A hidden verdict still takes the room of a roster, which then counts the tasks that it named
     # before. So a roster is compared with its machine's row, and not with the other frames.
     check_descriptions(film, ignored=r"machine/[^/]+/roster/")
@@ -83,7 +84,7 @@ def test_hidden_parts_give_no_decision_away() -> None:
 def test_every_form_keeps_the_fault_the_subject_and_the_rule(seed: int) -> None:
     """A title's machine has a row, a request keeps its constraint, and the end names the crash."""
     run = simulate(seed)
-    film = borg.views.film(run)
+    film = borg_film(run)
     for frames in (film.frames, film.phone, film.lecture.frames):
         for frame in frames:
             if frame.actor in run.parameters.machines:

@@ -14,6 +14,7 @@ from support.seeds import seeds
 from k8sedu import Say, borg
 from k8sedu.borg.machine.reclamation import Estimation
 from k8sedu.borg.views.live.film import LiveFilm
+from k8sedu.borg.views.schedule import film as borg_film
 from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.scenes.shapes import Group, Icon, Label, Rect
 from k8sedu.workload import Job, Machine, Resources, Workload
@@ -23,7 +24,7 @@ every_seed = pytest.mark.parametrize("seed", seeds(20, daily=3))
 
 @cache
 def film_spike(seed: int):
-    return borg.views.film(simulate_spike(seed))
+    return borg_film(simulate_spike(seed))
 
 
 def list_settled_frames(seed: int):
@@ -155,7 +156,7 @@ def count_noted_tasks(frame) -> Counter:
 @every_seed
 def test_the_picture_is_legible_and_described(seed: int) -> None:
     """This includes the instants in which the machines react one after the other."""
-    film = borg.views.film(simulate_spike(seed), start_ms=5_900, end_ms=6_001)
+    film = borg_film(simulate_spike(seed), start_ms=5_900, end_ms=6_001)
     assert broken(film, most=4, lines=2) == []
     frames = [frame for frame, _ in list_settled_frames(seed) if frame.scene.width > 700]
     check_scenes_differ([frame.scene for frame in frames], ignored="")
@@ -224,7 +225,7 @@ def test_the_lab_sums_up_the_resource_of_its_bars() -> None:
 def test_a_kill_shows_at_once_and_on_the_memory_bars() -> None:
     """The kill ends the throttling, leaves nothing reserved, and spares an equal priority."""
     run = simulate_shop("at 5s usage web cpu=5; at 7s usage web cpu=5 memory=10Gi")
-    frame = [frame for frame in borg.views.film(run).frames if frame.kind == "throttle"][-1]
+    frame = [frame for frame in borg_film(run).frames if frame.kind == "throttle"][-1]
     (kill,) = run.where("kill")
     shapes = shown(frame)
     assert frame.time_us == kill.time_us
@@ -248,7 +249,7 @@ def test_a_machine_shows_no_wish_before_it_has_reacted() -> None:
     )
     frames = [
         frame
-        for frame in borg.views.film(run).frames
+        for frame in borg_film(run).frames
         if frame.time_us == 6_000_000 and frame.kind != "reclaim"
     ]
     amounts = [[text for own, text in said(f).items() if own.endswith("/amount")] for f in frames]

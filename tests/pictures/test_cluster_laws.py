@@ -89,7 +89,7 @@ def test_a_node_shows_every_line_and_its_end(script):
         run = kubelet.simulate(manifest, faults=script, duration_s=25)
     except K8sEduError:  # such as a line about a Pod that is already deleted
         reject()
-    film = kubelet.views.play(run).film
+    film = run.play().film
     check_lines(film, [(step.time_us, "") for step in run if step.kind in node_faults.FAULTS.kinds])
     check_labels(film, r"pod/([^/]+)/name")
     assert slides_of(film)[-1][0] == run.duration_us
@@ -165,5 +165,5 @@ def test_an_autoscaler_shows_the_faults():
     """Both the fault and its end have a slide."""
     commands = [*SHOP, "at 5s requests to checkout: 20/s"]
     run = kube.simulate(commands=commands, faults="at 20s crash node-1 until 30s", duration_s=40)
-    film = kube.views.scaling(run).film
+    film = run.play("scaling").film
     check_lines(film, [(20_000_000, "node-1 stops"), (30_000_000, "node-1 is back")])

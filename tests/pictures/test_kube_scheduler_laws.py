@@ -11,6 +11,7 @@ from support.seeds import seeds
 
 from k8sedu import scheduler
 from k8sedu.kube.scheduler.builders import ZONE, node, pod
+from k8sedu.kube.scheduler.views.run import film as scheduler_film
 from k8sedu.kube.scheduler.views.run import moments
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.descriptions import join_rows
@@ -73,7 +74,7 @@ def sample(request) -> Sample:
     lines = [line.format(rng.choice(names)) for line in rng.sample(LINES, rng.randint(2, 7))]
     script = [f"at {second}s {line}" for second, line in enumerate(lines, start=1)]
     run = scheduler.simulate(script, objects=list(make_objects(rng, names, zones)), duration="12s")
-    return Sample(run, scheduler.views.film(run), lines)
+    return Sample(run, scheduler_film(run), lines)
 
 
 def list_forms(film):

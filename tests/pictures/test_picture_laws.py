@@ -12,9 +12,18 @@ from support import runs, shops
 from support.picture_laws import broken, illegible_in_chart, said
 from support.seeds import seeds
 
-from k8sedu import borg, docker, etcd, kube, mesos, raft, swarm, workload
-from k8sedu.kube import apiserver, kubelet, proxy
+from k8sedu import etcd, kube, mesos, workload
+from k8sedu.docker.views.charts import address_timeline
+from k8sedu.etcd.views.lease.charts import lease_timeline
+from k8sedu.etcd.views.term_revision.timelines import watch_lanes
+from k8sedu.kube.proxy.views.failover import failover_timeline
+from k8sedu.kube.views.cluster.charts import pod_timeline, rollout_timeline
+from k8sedu.kube.views.ordinal_charts import ordinal_timeline
+from k8sedu.kube.views.work_charts import job_timeline, node_timeline
+from k8sedu.raft.views.plots.charts import commit_timeline, message_lanes, term_timeline
 from k8sedu.stage.scenes.motion import text_at
+from k8sedu.swarm.views.charts import manager_timeline, slot_timeline, version_timeline
+from k8sedu.trace import Trace
 
 SEEDS = seeds(10, daily=2)
 
@@ -25,7 +34,7 @@ def manager(name):
 
 
 ANIMATIONS = {
-    "raft": (runs.of_raft, raft.views.play),
+    "raft": (runs.of_raft, Trace.play),
     "etcd members": (runs.of_etcd, lambda run: etcd.views.play(run, "members")),
     "etcd member": (runs.of_etcd, lambda run: etcd.views.play(run, "member", member="n2")),
     "etcd leases": (runs.of_etcd, lambda run: etcd.views.play(run, "leases")),
@@ -33,30 +42,30 @@ ANIMATIONS = {
     "etcd trees": (runs.of_store, etcd.views.play),
     "etcd txn": (runs.of_store, lambda run: etcd.views.play(run, "txn")),
     "etcd log": (runs.of_log, etcd.views.play),
-    "docker": (runs.of_docker, docker.views.play),
-    "mesos": (manager("mesos"), mesos.views.play),
-    "swarm": (manager("swarm"), swarm.views.play),
-    "swarm services": (runs.of_services, swarm.views.play),
-    "swarm update": (runs.of_services, swarm.views.play_update),
-    "borg": (manager("borg"), borg.views.play),
-    "borg cell": (manager("borg"), borg.views.architecture),
+    "docker": (runs.of_docker, Trace.play),
+    "mesos": (manager("mesos"), Trace.play),
+    "swarm": (manager("swarm"), Trace.play),
+    "swarm services": (runs.of_services, Trace.play),
+    "swarm update": (runs.of_services, lambda run: run.play("update")),
+    "borg": (manager("borg"), Trace.play),
+    "borg cell": (manager("borg"), lambda run: run.play("architecture")),
     "cluster": (runs.of_cluster, kube.views.play),
     "workloads": (runs.of_workloads, kube.views.play),
-    "ordinals": (runs.of_workloads, kube.views.play_ordinals),
-    "autoscaler": (runs.of_autoscaler, kube.views.scaling),
-    "node": (runs.of_node, kubelet.views.play),
-    "api server": (runs.of_api_server, apiserver.views.play),
-    "service": (runs.of_proxy, proxy.views.play),
+    "ordinals": (runs.of_workloads, lambda run: run.play("ordinals")),
+    "autoscaler": (runs.of_autoscaler, lambda run: run.play("scaling")),
+    "node": (runs.of_node, Trace.play),
+    "api server": (runs.of_api_server, Trace.play),
+    "service": (runs.of_proxy, Trace.play),
     "shop": (shops.generate_run, lambda run: run.play("shop")),
 }
 CHARTS = {
-    "raft terms": (runs.of_raft, raft.views.term_timeline),
-    "raft messages": (runs.of_raft, raft.views.message_lanes),
-    "raft commits": (runs.of_raft, raft.views.commit_timeline),
+    "raft terms": (runs.of_raft, term_timeline),
+    "raft messages": (runs.of_raft, message_lanes),
+    "raft commits": (runs.of_raft, commit_timeline),
     "etcd terms": (runs.of_etcd, etcd.views.term_revision_timeline),
-    "etcd watches": (runs.of_etcd, etcd.views.watch_lanes),
-    "etcd leases": (runs.of_etcd, etcd.views.lease_timeline),
-    "docker": (runs.of_docker, docker.views.address_timeline),
+    "etcd watches": (runs.of_etcd, watch_lanes),
+    "etcd leases": (runs.of_etcd, lease_timeline),
+    "docker": (runs.of_docker, address_timeline),
     "mesos": (manager("mesos"), mesos.views.share_timeline),
     "utilization": (manager("borg"), workload.views.utilisation_timeline),
     "side by side": (
@@ -65,20 +74,20 @@ CHARTS = {
     ),
     "swarm versions": (
         runs.of_services,
-        lambda run, **more: swarm.views.version_timeline(run, "web", **more),
+        lambda run, **more: version_timeline(run, "web", **more),
     ),
     "swarm slots": (
         runs.of_services,
-        lambda run, **more: swarm.views.slot_timeline(run, "web", **more),
+        lambda run, **more: slot_timeline(run, "web", **more),
     ),
-    "swarm managers": (runs.of_services, swarm.views.manager_timeline),
-    "rollout": (runs.of_cluster, kube.views.rollout_timeline),
-    "pods": (runs.of_cluster, kube.views.pod_timeline),
-    "ordinals": (runs.of_workloads, kube.views.ordinal_timeline),
-    "daemons": (runs.of_workloads, kube.views.node_timeline),
-    "jobs": (runs.of_workloads, kube.views.job_timeline),
+    "swarm managers": (runs.of_services, manager_timeline),
+    "rollout": (runs.of_cluster, rollout_timeline),
+    "pods": (runs.of_cluster, pod_timeline),
+    "ordinals": (runs.of_workloads, ordinal_timeline),
+    "daemons": (runs.of_workloads, node_timeline),
+    "jobs": (runs.of_workloads, job_timeline),
     "autoscaler": (runs.of_autoscaler, kube.views.scaling_timeline),
-    "failover": (runs.of_proxy, proxy.views.failover_timeline),
+    "failover": (runs.of_proxy, failover_timeline),
 }
 SHARE = re.compile(r"(?<![\d.,])(\d+) of (\d+)(?![\d.]|,\d|\s?[A-Z%])")
 NAME = re.compile(r"\b(?:[nmb]\d+|node-\d+|etcd-\d+|manager-\d+|web-[a-z\d-]+\b(?![-…]))\b")

@@ -11,6 +11,7 @@ from k8sedu import protocol
 from k8sedu.course.failover import leaders
 from k8sedu.protocol.examples import bully, two_phase
 from k8sedu.protocol.faults import FAULTS
+from k8sedu.protocol.views.film import film as protocol_film
 
 
 @pytest.mark.parametrize("family", range(len(SERVERS)))
@@ -34,7 +35,7 @@ def test_any_script_is_shown_with_its_leaders(family, data):
     lines = data.draw(scripts(FAULTS, words, range(0, 450, 50), including=kinds))
     nodes = {name: bully.Member(names[:at], names[at + 1 :]) for at, name in enumerate(names)}
     run = protocol.simulate(protocol.System(nodes), faults=lines, duration_ms=450)
-    film = protocol.views.film(run)
+    film = protocol_film(run)
     check_lines(film, [(1000 * int(line.split()[1]), "") for line in lines])
     check_total(film, "becomes the leader", len(leaders(run)))
     check_pauses(film)

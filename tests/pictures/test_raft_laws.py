@@ -16,6 +16,7 @@ from support.sentence_laws import check_cuts_are_needed, read_rows, sample_frame
 
 from k8sedu import raft
 from k8sedu.raft.faults import FAULTS
+from k8sedu.raft.views.election.film import film as raft_film
 from k8sedu.sim.faults import Fault
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.scene import walk
@@ -114,7 +115,7 @@ def find_log_panel(frame):
 
 def check_run(run) -> None:
     """Apply all laws to one run."""
-    film = raft.views.film(run)
+    film = raft_film(run)
     faults = [Fault.parse(line, "raft") for line in run.parameters.faults]
     faults = [fault for fault in faults if fault.at_us < run.duration_us]
     results = {"request": "committed|stored", "timeout": "made it time out|loses term"}

@@ -9,8 +9,11 @@ from support.part_laws import check_parts
 from support.picture_laws import broken, said
 
 from k8sedu import borg, mesos, swarm
+from k8sedu.borg.views.architecture import architecture_film
+from k8sedu.borg.views.schedule import film as borg_film
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler.builders import node, pod
+from k8sedu.kube.scheduler.views.run import film as scheduler_film
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.shared_faults import crash, pause, restart, resume
@@ -55,8 +58,8 @@ def draw_run(data, manager: str):
 def test_every_form_shows_the_run_truly(manager, data) -> None:
     """Every line and placement is shown or counted, labels differ, and the ending is true."""
     run, lines = draw_run(data, manager)
-    system, _, placement = MANAGERS[manager]
-    film = system.views.film(run)
+    _, _, placement = MANAGERS[manager]
+    film = run.play().film
     run_laws.check_lines(film, [(Fault.parse(line).at_us, "") for line in lines])
     run_laws.check_total(film, placement, len(run.where("place")))
     run_laws.check_pauses(film)
@@ -73,7 +76,7 @@ def test_every_form_shows_the_run_truly(manager, data) -> None:
 def test_borgs_architecture_shows_every_line(data) -> None:
     """The other animation of a Borg run follows the same rule."""
     run, lines = draw_run(data, "borg")
-    film = borg.views.architecture_film(run)
+    film = architecture_film(run)
     run_laws.check_lines(film, [(Fault.parse(line).at_us, "") for line in lines])
     run_laws.check_pauses(film)
     run_laws.check_labels(film, r"machine/([^/]+)/name")
@@ -84,7 +87,7 @@ def test_the_end_shows_why_a_pod_is_pending() -> None:
     """The cluster has enough in total, but each node lacks one resource."""
     nodes = [node("a", cpu="1"), node("b", memory="1Gi")]
     run = scheduler.simulate(objects=nodes, arrivals=[(100, pod("web", cpu="2", memory="2Gi"))])
-    last = scheduler.views.film(run).lecture.frames[-1]
+    last = scheduler_film(run).lecture.frames[-1]
     assert "not enough cpu (1×), not enough memory (1×)" in last.scene.caption.en
     assert said(last)["node/a/verdict"] == "needs 2 cores, 1 free"
 
@@ -123,7 +126,7 @@ def test_a_tie_does_not_hide_the_node_without_the_image() -> None:
         "metadata": {"name": "trainer"},
         "spec": {"containers": [{"name": "c", "image": "ml:1"}]},
     }
-    film = scheduler.views.film(
+    film = scheduler_film(
         scheduler.simulate(objects=[yaml.safe_dump_all([*nodes, trainer]), node("n8")])
     )
     slide = next(frame for frame in film.lecture.frames if frame.kind == "score")
@@ -135,7 +138,7 @@ def test_an_evicted_pod_without_a_controller_is_never_pending() -> None:
     """The slides give the whole command and call the eviction by its name."""
     order = "taint a example.com/planned-maintenance=yes:NoExecute"
     run = scheduler.simulate(f"at 1s {order}", objects=[node("a"), pod("db", cpu="1", node="a")])
-    film = scheduler.views.film(run)
+    film = scheduler_film(run)
     captions = " ".join(caption for _, caption in run_laws.slides_of(film))
     assert order in captions
     assert "db is evicted from a by a NoExecute taint" in captions
@@ -146,5 +149,5 @@ def test_tasks_keep_their_numbers_rather_than_their_band() -> None:
     """Two tasks of one job on one machine have different labels."""
     job = Job("log-indexer", "bob", Resources.of(cpu="2"), tasks=2, priority=100)
     workload = Workload.of([Machine("rack1-host07", Resources.of(cpu="4"))], [job])
-    film = borg.views.film(borg.simulate(workload, duration="2s"))
+    film = borg_film(borg.simulate(workload, duration="2s"))
     assert {"log-indexer/0", "log-indexer/1"} <= set(said(film.lecture.frames[-1]).values())

@@ -17,8 +17,8 @@ from support.user_scripts import NODES, PODS, examples, scripts
 from k8sedu.kube import proxy
 from k8sedu.kube.proxy.faults import FAULTS, SYSTEM
 from k8sedu.kube.proxy.sim import ProxyRunError
-from k8sedu.kube.proxy.views import distribution_table, film
-from k8sedu.kube.proxy.views.runs.film import map_addresses_to_pods
+from k8sedu.kube.proxy.views import distribution_table
+from k8sedu.kube.proxy.views.runs.film import film, map_addresses_to_pods
 from k8sedu.kube.proxy.views.runs.tables import connections_of
 from k8sedu.sim.faults import read_faults
 from k8sedu.stage.animation.document import Document, Frame

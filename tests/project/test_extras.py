@@ -68,7 +68,7 @@ import k8sedu.cli.homework.grade
 """,
     "video": """
 from k8sedu import raft
-animation = raft.views.play(raft.simulate(size=1, seed=7, duration_ms=1))
+animation = raft.simulate(size=1, seed=7, duration_ms=1).play()
 assert b"ftyp" in animation.save("run.mp4").read_bytes()[:12]
 """,
 }

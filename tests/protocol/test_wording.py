@@ -7,6 +7,7 @@ from k8sedu import protocol
 from k8sedu.errors import K8sEduError
 from k8sedu.protocol.examples import paxos
 from k8sedu.protocol.examples.catalog import EXAMPLES
+from k8sedu.protocol.views.film import film as protocol_film
 from k8sedu.trace import Trace
 
 RACE = """
@@ -39,7 +40,7 @@ def test_every_example_has_its_own_words(name):
 def test_only_the_faulty_server_gets_the_mistake(bug, moves, words, tmp_path):
     """The mark survives saving, and the correct server has none after the same moves."""
     protocol.lab("paxos", bug=bug, moves=RACE + moves).trace.save(tmp_path / "run.jsonl")
-    last = protocol.views.film(Trace.load(tmp_path / "run.jsonl")).frames[-1]
+    last = protocol_film(Trace.load(tmp_path / "run.jsonl")).frames[-1]
     assert words in said(last).values()
     assert (
         shown(last)["node/n1/proposal/0/color"].fill != shown(last)["node/n2/proposal/0/color"].fill

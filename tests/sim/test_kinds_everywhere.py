@@ -15,6 +15,8 @@ from typing import Any, NamedTuple
 
 import pytest
 
+from k8sedu.raft.views.election.film import film as raft_film
+
 DOCS = Path(__file__).parents[2] / "docs"
 DECLARATION = '''
 from k8sedu.language import Words
@@ -67,7 +69,7 @@ def test_slides_name_the_fault_that_lets_one_server_lead() -> None:
     from k8sedu import raft
 
     faults = ["at 600 crash n1", "at 600 crash n2", "at 900 force_new_cluster n3"]
-    film = raft.views.film(raft.simulate(size=3, seed=7, duration_ms=1_500, faults=faults))
+    film = raft_film(raft.simulate(size=3, seed=7, duration_ms=1_500, faults=faults))
     slides = [frame for frame in film.lecture.frames if frame.time_us == 900_000]
     assert {frame.kind for frame in slides} == {"force_new_cluster"}
     assert slides[-1].scene.caption.en == "**n3 restarts as a single-server group.**"
@@ -130,10 +132,10 @@ def check_steps(case: Case, trace: Any) -> None:
 def check_pictures(case: Case, trace: Any) -> None:
     """Check the icon, and the caption in both languages, in the animation and on its slides."""
     package = importlib.import_module(f"k8sedu.{case.system}")
-    film = package.views.play(trace).film
+    film = trace.play().film
     if case.system == "etcd":
         assert "n2 is unplugged" in str([frame.scene.caption for frame in film.frames])
-        film = package.views.play(trace, "terms").film
+        film = trace.play("terms").film
     assert "key" in [mark.icon for mark in film.marks]
     for document in (film, film.lecture):
         scenes = str([frame.scene for frame in document.frames if frame.time_us >= 2_000_000][:3])

@@ -49,7 +49,7 @@ ORDER = {
 def election() -> Document:
     """Return a film of Raft whose leader crashes; it has a short version."""
     run = raft.simulate(size=5, seed=7, duration_ms=1300, faults=["at 900ms crash n5"])
-    return raft.views.play(run).film
+    return run.play().film
 
 
 def program(name: str, *arguments: object) -> str:

@@ -152,11 +152,9 @@ def _preemption() -> Player:
 
 
 def _scheduler_run() -> Player:
-    return scheduler.views.play(
-        scheduler.simulate(
-            objects=CROWD, arrivals=[(2_000, SHOP)], stop_ms=5_000, duration_ms=40_000
-        )
-    )
+    return scheduler.simulate(
+        objects=CROWD, arrivals=[(2_000, SHOP)], stop_ms=5_000, duration_ms=40_000
+    ).play()
 
 
 def _replicas() -> Player:
@@ -182,11 +180,9 @@ def _walk() -> Player:
 
 
 def _proxy_run() -> Player:
-    return proxy.views.play(
-        proxy.compare_modes(["at 300 kill web-1"], seed=19, requests_per_s=20, duration_ms=800)[
-            "iptables"
-        ]
-    )
+    return proxy.compare_modes(["at 300 kill web-1"], seed=19, requests_per_s=20, duration_ms=800)[
+        "iptables"
+    ].play()
 
 
 def _node() -> Player:
@@ -198,7 +194,7 @@ def _node() -> Player:
         memory=story.MEMORY,
         duration_s=story.DURATION_S,
     )
-    return kubelet.views.play(run)
+    return run.play()
 
 
 SCENARIOS = Path(k8sedu.__file__).parent / "kube" / "scenarios"
@@ -223,7 +219,7 @@ def _own_controller() -> Player:
 
 
 FILMS: dict[str, Callable[[], Player]] = {
-    "raft": lambda: raft.views.play(raft.simulate(size=5, seed=7, duration_ms=400), end_ms=200),
+    "raft": lambda: raft.simulate(size=5, seed=7, duration_ms=400).play(end=200),
     "etcd cluster": _cluster,
     "etcd trees": lambda: etcd.views.play(etcd.run_commands(STORY)),
     "etcd txn": lambda: etcd.views.play(etcd.run_commands(STORY[:7]), "txn"),
@@ -231,35 +227,33 @@ FILMS: dict[str, Callable[[], Player]] = {
     "etcd terms": _terms,
     "etcd log": lambda: etcd.views.play(etcd.write_log(LOG)),
     "etcd member": _member,
-    "docker": lambda: docker.views.play(docker.simulate()),
-    "mesos": lambda: mesos.views.play(
-        mesos.simulate(
-            seed=5, duration_ms=5_000, faults=["at 2000 crash m2", "at 3000 crash master"]
-        )
-    ),
+    "docker": lambda: docker.simulate().play(),
+    "mesos": lambda: mesos.simulate(
+        seed=5, duration_ms=5_000, faults=["at 2000 crash m2", "at 3000 crash master"]
+    ).play(),
     "mesos ledger": lambda: mesos.views.drf_ledger(
         {"cpu": 9, "mem_gb": 18}, {"A": {"cpu": 1, "mem_gb": 4}, "B": {"cpu": 3, "mem_gb": 1}}
     ),
-    "swarm": lambda: swarm.views.play(
-        swarm.simulate(seed=3, faults=["at 4000 crash manager"], duration_ms=9_000)
-    ),
-    "swarm services": lambda: swarm.views.play(_swarm_services()),
-    "swarm update": lambda: swarm.views.play_update(_swarm_services()),
+    "swarm": lambda: swarm.simulate(
+        seed=3, faults=["at 4000 crash manager"], duration_ms=9_000
+    ).play(),
+    "swarm services": lambda: _swarm_services().play(),
+    "swarm update": lambda: _swarm_services().play("update"),
     "swarm mesh": _mesh,
-    "borg": lambda: borg.views.play(_borg()),
-    "borg cell": lambda: borg.views.architecture(_borg()),
+    "borg": lambda: _borg().play(),
+    "borg cell": lambda: _borg().play("architecture"),
     "kubernetes": kube_views.architecture,
     "cluster": lambda: kube_views.play(kube.run_scenario(SCENARIOS / "rollout.scenario")),
     "own controller": _own_controller,
-    "ordinals": lambda: kube_views.play_ordinals(
-        kube.run_scenario(SCENARIOS / "database.scenario"), start_s=20
+    "ordinals": lambda: kube.run_scenario(SCENARIOS / "database.scenario").play(
+        "ordinals", start="20s"
     ),
-    "autoscaler": lambda: kube_views.scaling(
-        kube.autoscale("40/s for 1 min, then 1200/s for 1 min, then 20/s", duration_s=600)
-    ),
+    "autoscaler": lambda: kube.autoscale(
+        "40/s for 1 min, then 1200/s for 1 min, then 20/s", duration_s=600
+    ).play("scaling"),
     "node": _node,
     "replicas": _replicas,
-    "api server": lambda: apiserver.views.play(apiserver.tell(API)),
+    "api server": lambda: apiserver.tell(API).play(),
     "scheduler cycle": lambda: scheduler.views.cycle(
         scheduler.explain(pod("web", cpu="500m", labels={"app": "web"}), _fleet())
     ),

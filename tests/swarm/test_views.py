@@ -13,17 +13,10 @@ from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.motion import number_at
 from k8sedu.stage.scenes.shapes import Rect, Token
 from k8sedu.swarm.errors import SwarmError
-from k8sedu.swarm.views import (
-    film,
-    manager_timeline,
-    mesh_film,
-    mesh_of,
-    play,
-    slot_timeline,
-    task_table,
-    update_film,
-    version_timeline,
-)
+from k8sedu.swarm.views import mesh_film, mesh_of
+from k8sedu.swarm.views.charts import manager_timeline, slot_timeline, task_table, version_timeline
+from k8sedu.swarm.views.film import film
+from k8sedu.swarm.views.update import update_film
 from k8sedu.trace import Trace
 from k8sedu.workload.views.film import ScheduleError
 
@@ -200,7 +193,7 @@ def test_films_save_and_other_runs_are_refused(
     """The film is saved as one file; traces of other systems, or of classic Swarm instead of swarm
     mode, have their own error.
     """
-    assert play(services).save(tmp_path / "swarm.html").stat().st_size > 10_000
+    assert services.play().save(tmp_path / "swarm.html").stat().st_size > 10_000
     with pytest.raises(ScheduleError, match=r"expected a trace from swarm\.simulate"):
         film(Trace("borg", 0, classic.parameters, tuple(classic)))
     for refused in (

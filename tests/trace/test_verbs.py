@@ -18,7 +18,10 @@ from matplotlib.text import Text
 from support.part_laws import check_parts
 from support.subjects import SUBJECTS, Subject
 
-from k8sedu import K8sEduError, Trace, etcd, mesos, raft
+from k8sedu import K8sEduError, Trace, mesos
+from k8sedu.etcd.views.lease.charts import lease_timeline
+from k8sedu.etcd.views.term_revision.timelines import watch_lanes
+from k8sedu.raft.views.plots.charts import term_timeline
 from k8sedu.stage import Explorer
 from k8sedu.stage.plots.ordinary_axes import title_of
 from k8sedu.stage.scenes.theme import contrast
@@ -289,7 +292,7 @@ def test_the_further_charts_fit_a_column(name: str) -> None:
 def test_an_older_chart_has_a_readable_title_on_dark_axes() -> None:
     """Its own theme is light by default."""
     run = short_run(SUBJECTS["leases"])
-    for draw in (raft.views.term_timeline, etcd.views.lease_timeline, etcd.views.watch_lanes):
+    for draw in (term_timeline, lease_timeline, watch_lanes):
         with plt.style.context("dark_background"):
             ax = draw(run, ax=plt.subplots()[1])
         title = next(text for text in visible_texts(ax) if text.get_text() == title_of(ax))

@@ -22,7 +22,6 @@ from k8sedu.borg.views.messages import HOPS, place_messages
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Jump, Legend, Mark
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.views.film import ScheduleError
@@ -32,7 +31,7 @@ from k8sedu.workload.views.points import (
     steps_with_lines,
 )
 
-__all__ = ["architecture", "architecture_film", "architecture_scene", "still_shapes"]
+__all__ = ["architecture_film", "architecture_scene", "still_shapes"]
 
 HIDDEN_STEP_KINDS = frozenset({"become_candidate", "task_ended"})
 _MARKS = {
@@ -126,9 +125,6 @@ def architecture_film(
         theme=theme,
         **more,
     )
-
-
-architecture = player_of(architecture_film, "architecture")
 
 
 def _draw_step(step: Step, previous: Step, layout: Layout) -> Iterator[Frame]:

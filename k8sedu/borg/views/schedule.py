@@ -18,7 +18,6 @@ from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Mark
 from k8sedu.stage.animation.excerpts import cut_film
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.views.decision import runs
@@ -109,9 +108,6 @@ def film(
         run_moments, objects=objects, language=language, theme=theme, **more
     )
     return cut_film(whole_film, start_ms=start_ms, end_ms=end_ms)
-
-
-play = player_of(film, "play")
 
 
 def build_scheduling_film(run_moments: Moments, **more: Any) -> Document:

@@ -15,7 +15,6 @@ from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Jump, Legend, Mark
 from k8sedu.stage.scenes.forms import PAGE, PHONE, Form, Staging
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, whole_animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.view_options import takes
 
@@ -84,9 +83,6 @@ def film(
         theme=theme,
         **more,
     )
-
-
-play = player_of(film, "play")
 
 
 def require_docker_steps(trace: Trace) -> tuple[Step, ...]:

@@ -36,7 +36,7 @@ from k8sedu.etcd.lab.lease_plans import (
 from k8sedu.etcd.lab.lease_stops import last_stop, next_stop
 from k8sedu.etcd.lab.menus import build_loss_slider
 from k8sedu.etcd.run_frames import ClusterFrame
-from k8sedu.etcd.sim import RERUNS, Clients, fork, simulate
+from k8sedu.etcd.sim import RERUNS, Clients, simulate
 from k8sedu.etcd.views.lease.film import LiveFilm
 from k8sedu.etcd.views.lease.moments import find_primary_lessor
 from k8sedu.language import Words
@@ -69,7 +69,7 @@ KINDS_OF_ACTIONS = {
 @takes(unlisted=["scene", "is_example"])
 class LeaseLaboratory(ClusterLab):
     """An interactive cluster with leases. `trace` is the current run, for charts, tables and
-    `etcd.fork`.
+    forks.
 
     >>> laboratory = lease_lab()
     >>> laboratory.grant(7, ttl_s=3)
@@ -423,7 +423,7 @@ def fork_with_faults(trace: Trace, here_us: int, faults: list[Fault]) -> Trace:
     """Fork a run at the given time, and add these faults."""
     fork_step = trace.at(here_us)._replace(time_us=here_us)
     duration_ms = max(trace.parameters["duration_us"], here_us + FUTURE_MS * 1000) / 1000
-    return fork(trace, fork_step, faults, duration_ms=duration_ms)
+    return RERUNS.fork(trace, fork_step, faults, duration_ms=duration_ms)
 
 
 def leader_at(trace: Trace, now_ms: float) -> str:

@@ -1,7 +1,7 @@
 """etcd in time: clusters whose members crash, get partitioned and recover, with clients that write,
 watch and hold leases.
 
-1. `simulate` runs a cluster and returns its `Trace`; `fork` repeats a trace up to a step and
+1. `simulate` runs a cluster and returns its `Trace`; `RERUNS` repeats a trace up to a step and
    changes its future
 2. `member`, `world`, `waiting`, `lease_requests`, `lease_expiry`, `watching` - members;
    `clients`, `client_behavior`, `lease_keeper`, `stream` - clients
@@ -65,7 +65,6 @@ __all__ = [
     "ClientsError",
     "Parameters",
     "SimulationError",
-    "fork",
     "rerun",
     "run_commands",
     "run_scenario",
@@ -427,6 +426,5 @@ RERUNS = Reruns(
     margin_ms=MARGIN_MS,
     read_script=PACING.read_script,
 )
-fork = RERUNS.fork
 rerun = RERUNS.rerun
 run_scenario = RERUNS.run_scenario

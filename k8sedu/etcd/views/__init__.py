@@ -6,8 +6,7 @@ anything.
 - `member_scene`: one member from the inside: its Raft log and store in memory, and its WAL,
   database and snapshot on disk
 - `txn_card`: a transaction with if, then and else, and the values that its comparisons saw
-- `term_revision_timeline`, `watch_lanes`, `lease_timeline`, `keep_alive_bars`: matplotlib charts;
-  each takes `ax=` and returns Axes
+- `term_revision_timeline`, `keep_alive_bars`: matplotlib charts; each takes `ax=` and returns Axes
 - `term_revision_scene`, `api_scene`: term and revision, and the calls of the API, as still images
   in both languages
 - `two_trees`: one moment of a store as shapes, for the model or a real member
@@ -21,25 +20,16 @@ from k8sedu.loading.lazy import attach
 if TYPE_CHECKING:
     from k8sedu.etcd.views.api_scene import api_scene as api_scene
     from k8sedu.etcd.views.film import play as play
-    from k8sedu.etcd.views.lease.charts import countdowns as countdowns
     from k8sedu.etcd.views.lease.charts import keep_alive_bars as keep_alive_bars
-    from k8sedu.etcd.views.lease.charts import lease_timeline as lease_timeline
-    from k8sedu.etcd.views.lease.film import lease_film as lease_film
-    from k8sedu.etcd.views.member.cluster_film import members_film as members_film
-    from k8sedu.etcd.views.member.film import member_film as member_film
     from k8sedu.etcd.views.member.scene import member_scene as member_scene
-    from k8sedu.etcd.views.term_revision.film import term_film as term_film
     from k8sedu.etcd.views.term_revision.scene import term_revision_scene as term_revision_scene
     from k8sedu.etcd.views.term_revision.timelines import points as points
     from k8sedu.etcd.views.term_revision.timelines import received as received
     from k8sedu.etcd.views.term_revision.timelines import (
         term_revision_timeline as term_revision_timeline,
     )
-    from k8sedu.etcd.views.term_revision.timelines import watch_lanes as watch_lanes
-    from k8sedu.etcd.views.trees.film import story_film as story_film
     from k8sedu.etcd.views.trees.scene import two_trees as two_trees
     from k8sedu.etcd.views.txn.card import txn_card as txn_card
-    from k8sedu.etcd.views.txn.film import txn_film as txn_film
     from k8sedu.etcd.views.wal.film import wal_film as wal_film
     from k8sedu.etcd.views.wal.scene import wal_bytes as wal_bytes
 

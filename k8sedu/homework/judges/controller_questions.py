@@ -8,8 +8,8 @@ from k8sedu.homework.assignment.checking import Criterion
 from k8sedu.homework.judges import controllers
 from k8sedu.homework.judges.controllers import NAMES, Case, Document, data, pods, search, shops
 from k8sedu.homework.judges.pictures import Picture
-from k8sedu.kube import views
 from k8sedu.kube.api.yaml.form import to_text
+from k8sedu.kube.views.cluster.film import film as kube_film
 from k8sedu.language import Words
 
 if TYPE_CHECKING:
@@ -115,4 +115,4 @@ def _draw_desired_state(case: Case) -> Frame:
         return 1  # ask for another call in a second, because a new Bucket triggers none
 
     run = controllers.simulate_story(create_objects, case, ["at 1s apply shop.yaml"])
-    return views.film(run, since_s=run.duration_us / 1e6).frames[-1]
+    return kube_film(run, since_s=run.duration_us / 1e6).frames[-1]

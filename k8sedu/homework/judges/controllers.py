@@ -29,6 +29,7 @@ from k8sedu.kube.sim import LiveCluster, find_violation
 from k8sedu.kube.sim.custom.search.runs import Outcome, parse_plan_line, run
 from k8sedu.kube.sim.custom.search.users import OPTIONAL_STORIES
 from k8sedu.kube.sim.settings import Settings
+from k8sedu.kube.views.cluster.film import film as kube_film
 from k8sedu.language import Words
 from k8sedu.trace import Trace
 
@@ -412,7 +413,7 @@ def _render_film(table: str, case: Case, lines: tuple[str, ...], fault: str) -> 
     """Repeat a run in a complete simulated cluster, and return it as a film."""
     trace = simulate_story(KnownCalls(json.loads(table)), case, lines)
     caption = choose_translation(f"Your controller {fault}.", f"你的控制器：{fault}。")
-    return open_at_end(views.film(trace), caption.replace("`", ""))
+    return open_at_end(kube_film(trace), caption.replace("`", ""))
 
 
 def simulate_story(reconcile: Reconcile, case: Case, lines: Sequence[str]) -> Trace:
@@ -427,7 +428,7 @@ def simulate_story(reconcile: Reconcile, case: Case, lines: Sequence[str]) -> Tr
 
 def film(trace: Trace) -> str:
     """Return a run as an HTML player that opens at its wrong result."""
-    return open_at_end(views.film(trace))
+    return open_at_end(kube_film(trace))
 
 
 # -- the search ------------------------------------------------------------------------------------

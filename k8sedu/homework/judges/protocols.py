@@ -22,12 +22,12 @@ from k8sedu.homework.assignment.judging import Judge, choose_translation, descri
 from k8sedu.homework.judges.pictures import open_at_end
 from k8sedu.host.endless_loops import limit_cpu_time
 from k8sedu.language import Words, say
-from k8sedu.protocol import views
 from k8sedu.protocol.counterexample import Result
 from k8sedu.protocol.errors import CodeError
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.sim.report import EVENTS_MAX, trace_in
 from k8sedu.protocol.transcript import Task, verify
+from k8sedu.protocol.views.film import film as protocol_film
 
 VERIFYING_S = 300.0
 """This replaces the usual time limit of a judge, which a slow machine could reach. The task's steps
@@ -75,7 +75,7 @@ class Passes(Judge):
     def picture(self, value: Any) -> str:
         """Return the animation of the counterexample, opened at the violation."""
         text = _read_field(value, "trace")
-        return open_at_end(views.film(trace_in(text))) if text else ""
+        return open_at_end(protocol_film(trace_in(text))) if text else ""
 
     def _verify_transcript(self, transcript: str) -> str:
         try:

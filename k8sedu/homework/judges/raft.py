@@ -19,7 +19,6 @@ from dataclasses import replace
 from itertools import zip_longest
 from typing import Any
 
-from k8sedu import raft
 from k8sedu.homework.assignment.judging import Judge, choose_translation, letter, shown
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.raft_elections import (
@@ -40,6 +39,7 @@ from k8sedu.homework.judges.simulation_cache import cache_simulation
 from k8sedu.language import Words, plural
 from k8sedu.raft.counterexamples.schedule_trace import STEP_US
 from k8sedu.raft.safety.invariants import known_names
+from k8sedu.raft.views.election.film import film as raft_film
 from k8sedu.trace import Step, Trace
 
 __all__ = [
@@ -113,7 +113,7 @@ def film(trace: Trace, at_us: int | None = None) -> str:
     """
     from k8sedu.stage.browser.embedding import page_part  # slow to load, and only feedback needs it
 
-    document = raft.views.film(trace, has_short=False)
+    document = raft_film(trace, has_short=False)
     start = document.step_at(document.last_us if at_us is None else at_us)
     # A class has hundreds of these; level 4 takes half the time, for a tenth more bytes.
     return page_part(replace(document, start=start), compression=4)

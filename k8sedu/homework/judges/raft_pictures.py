@@ -24,6 +24,7 @@ from k8sedu.language import Words, join_with_and, say
 from k8sedu.raft.algorithm.messages import Entry
 from k8sedu.raft.counterexamples.schedule_trace import record_schedule
 from k8sedu.raft.situations.given import common_log_prefix, recency
+from k8sedu.raft.views.election.film import film as raft_film
 from k8sedu.raft.written.figure_2 import decide
 from k8sedu.raft.written.server import AppendRequest, Decision, Request, State, VoteRequest
 
@@ -45,7 +46,7 @@ NUMBERED = Words(
 def watch(schedule: str | list[str], *, size: int = 3, without: str = "") -> Player:
     """Play a schedule, optionally with one of Raft's rules turned off."""
     table = GroupSetup(size, (without,) if without else ())
-    return raft.views.play(record_schedule(text_of(schedule), table.group), has_short=False)
+    return record_schedule(text_of(schedule), table.group).play(has_short=False)
 
 
 def picture(given: Mapping[str, Any], question: str) -> Picture:
@@ -125,7 +126,7 @@ def _simulate_old_timeouts(size: int, shortest_ms: int, longest_ms: int) -> Fram
         )
         if any(step.detail.term > 1 for step in run.where("become_candidate")):
             break
-    return raft.views.film(run, has_short=False).frames[-1]
+    return raft_film(run, has_short=False).frames[-1]
 
 
 @lru_cache(maxsize=8)
@@ -135,7 +136,7 @@ def _simulate_election(size: int, leader: str, last_action: str) -> Frame:
     lines += [f"deliver request_vote {leader}->{voter}" for voter in voters]
     lines += [f"deliver request_vote_reply {voter}->{leader}" for voter in voters[: size // 2]]
     run = record_schedule("\n".join([*lines, last_action]), GroupSetup(size).group)
-    return raft.views.film(run, has_short=False).frames[-1]
+    return raft_film(run, has_short=False).frames[-1]
 
 
 def draw_legal(yours: Any, right: list[bool], logs: Sequence[Sequence[Sequence[int]]]) -> str:

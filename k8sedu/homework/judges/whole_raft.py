@@ -10,8 +10,8 @@ from k8sedu.homework.assignment.checking import Criterion
 from k8sedu.homework.judges.pictures import Picture
 from k8sedu.homework.judges.protocols import passes, search
 from k8sedu.language import Words
-from k8sedu.protocol import views
 from k8sedu.protocol.transcript import Task
+from k8sedu.protocol.views.film import film as protocol_film
 from k8sedu.raft.whole import stages
 
 if TYPE_CHECKING:
@@ -70,5 +70,5 @@ def _draw_stage(stage: str) -> Scene:
     else:
         last = run.where("crash")[0]
     variables = ("role", *VARIABLES.get(stage, ()))
-    film = views.film(run, variables=variables, start_ms=start_ms, end_ms=last.time_us / 1000)
+    film = protocol_film(run, variables=variables, start_ms=start_ms, end_ms=last.time_us / 1000)
     return film.frames[-1].scene

@@ -61,7 +61,7 @@ class _Client:
 
 
 def tell(lines: str | Iterable[str], *, seed: int = 0) -> Trace:
-    """Run a story and return its trace, which `kube.apiserver.views.play` shows as a film.
+    """Run a story and return its trace, whose `play` shows it as an animation.
 
     >>> trace = tell(
     ...     [

@@ -21,10 +21,9 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.stage.signatures import whole_animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Frozen, Step, Trace
 
-__all__ = ["caption", "film", "play", "scene"]
+__all__ = ["caption", "scene"]
 
 WIDTH = 904.0
 HEIGHT = 400.0
@@ -89,9 +88,6 @@ def film(
         theme=theme,
         lecture=story_lecture(trace, title),
     )
-
-
-play = player_of(film, "play")
 
 
 LEGEND = (

@@ -5,7 +5,7 @@ from k8sedu.trace.verbs import Verbs, View
 VERBS = Verbs(
     {
         "containers": View(
-            animation="k8sedu.kube.kubelet.views:film",
+            animation="k8sedu.kube.kubelet.views.film:film",
             chart="k8sedu.kube.kubelet.views.timeline:lane_chart",
         )
     },

@@ -467,7 +467,7 @@ def program(plan: Plan) -> str:
         f'from k8sedu import kube\n\npods = """\\\n{plan.manifest}"""\ntrace ='
         f" kube.kubelet.simulate(\n    pods, {plan.behavior!r},\n    memory={plan.memory!r},"
         f" duration_s={plan.end_us / SECOND_US:g},"
-        f" faults={lines!r},\n)\nkube.kubelet.views.play(trace)\n"
+        f" faults={lines!r},\n)\ntrace.play()\n"
     )
 
 

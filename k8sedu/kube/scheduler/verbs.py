@@ -5,7 +5,7 @@ from k8sedu.trace.verbs import Verbs, View
 VERBS = Verbs(
     {
         "scheduling": View(
-            animation="k8sedu.kube.scheduler.views:film",
+            animation="k8sedu.kube.scheduler.views.run:film",
             moment="k8sedu.kube.scheduler.views.run:draw_moment",
             chart="k8sedu.kube.scheduler.views.placement_chart:placement_timeline",
             graph="k8sedu.workload.views.placement_data:placement_graph",
@@ -19,7 +19,7 @@ VERBS = Verbs(
         "utilization": View(chart="k8sedu.workload.views.charts:utilization_chart"),
         "queue": View(
             chart="k8sedu.kube.scheduler.views.waiting:queue_chart",
-            table="k8sedu.kube.scheduler.views:backoff_table",
+            table="k8sedu.kube.scheduler.views.waiting:backoff_table",
         ),
     },
     fork="k8sedu.kube.scheduler.sim:fork",

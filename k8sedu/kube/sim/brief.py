@@ -278,7 +278,7 @@ class FilmedCluster(BriefCluster):
 
 
 class FilmedRun(BriefRun):
-    """A run for `kube.views.film`. Its steps differ from those of a complete run only in events and
+    """A run for the animation. Its steps differ from those of a complete run only in events and
     resource versions, which that film does not show.
     """
 

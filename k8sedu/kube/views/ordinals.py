@@ -14,7 +14,6 @@ from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.theme import color_versions
 from k8sedu.stage.signatures import PageTheme, animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.view_options import takes
 
@@ -81,9 +80,6 @@ def ordinals_film(
     moments = cut_moments(trace, start_us, None if end_ms is None else round(1e3 * end_ms))
     filming = Filming(trace, moments, choose=lambda _: only, counted_from_us=round(1e6 * start_s))
     return filming.make_film(Wishes(ALL_PARTS), title=TITLE, language=language, theme=theme)
-
-
-play_ordinals = player_of(ordinals_film, "play_ordinals")
 
 
 def plan_of(trace: Trace, name: str = "") -> Plan:

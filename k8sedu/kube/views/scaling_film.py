@@ -9,7 +9,6 @@ from k8sedu.kube.views.scaling_run import ScalingRun, count_losses, duration_tex
 from k8sedu.language import Words, inflect
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.signatures import PageTheme, animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
@@ -58,6 +57,3 @@ def _write_balance(run: ScalingRun, losses: Words) -> Words:
         " Pod-minutes.",
         f"**丢失 {losses.zh}。** 最慢的用时 {slowest}，共花费 {cost} Pod·分钟。",
     )
-
-
-scaling = player_of(scaling_film, "scaling")

@@ -3,10 +3,8 @@
 A user's dominant share is the largest fraction that they hold of any one resource. The ledger is a
 table of these shares after each task. `user_roles` maps each user to the name of a color.
 
-- `play`: a film of a run, with the open offers of each machine, and the dominant shares of the
-  frameworks below the queue
-- `drf_ledger`: each DRF decision with the shares as bars, to show why this user is next
-- `share_timeline`: the dominant shares of a run over time
+A run's `play` shows the open offers of each machine, and the frameworks' dominant shares below the
+queue. `drf_ledger` shows each DRF decision with the shares as bars, to explain why a user is next.
 
 Left out: the election of a new master, which lesson 1 shows.
 """
@@ -40,7 +38,12 @@ from k8sedu.workload.views.overlay import add_overlay, expect_run_of
 from k8sedu.workload.views.palette import ROLES, choose_job_colors
 from k8sedu.workload.views.scene import FONT_SIZE, format_resource_amount
 
-__all__ = ["caption", "drf_ledger", "film", "ledger_film", "ledger_scene", "play", "share_timeline"]
+__all__ = [
+    "caption",
+    "drf_ledger",
+    "ledger_film",
+    "ledger_scene",
+]
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
@@ -102,9 +105,6 @@ def film(
         ),
     )
     return replace(overlaid, jumps=(offer_jump, *base_film.jumps))
-
-
-play = player_of(film, "play")
 
 
 def caption(step: Step) -> Words:

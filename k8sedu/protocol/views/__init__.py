@@ -11,13 +11,3 @@ Read in this order:
 
 These files read only a trace, so they never run the code of a protocol.
 """
-
-from typing import TYPE_CHECKING
-
-from k8sedu.loading.lazy import attach
-
-if TYPE_CHECKING:
-    from k8sedu.protocol.views.film import film as film
-    from k8sedu.protocol.views.film import play as play
-
-attach(__name__)

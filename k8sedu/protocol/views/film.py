@@ -34,7 +34,6 @@ from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Shape
 from k8sedu.stage.signatures import animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
@@ -125,9 +124,6 @@ def film(
         language=language,
         theme=theme,
     )
-
-
-play = player_of(film, "play")
 
 
 class FilmBuilder:

@@ -6,7 +6,10 @@ from functools import cache, partial
 
 from k8sedu import borg
 from k8sedu.borg.master.polling import Load, load, loads
-from k8sedu.borg.views import architecture_film, film, polling_chart, recovery_timeline
+from k8sedu.borg.views import polling_chart
+from k8sedu.borg.views.architecture import architecture_film
+from k8sedu.borg.views.charts import recovery_timeline
+from k8sedu.borg.views.schedule import film
 from k8sedu.language import Words
 from k8sedu.publishing.figures import add_svg_title
 from k8sedu.stage.plots import charts

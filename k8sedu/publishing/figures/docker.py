@@ -5,7 +5,8 @@ and out of a container.
 from functools import cache, partial
 
 from k8sedu import docker
-from k8sedu.docker import views
+from k8sedu.docker.views.charts import address_timeline, growth_chart
+from k8sedu.docker.views.film import film as docker_film
 from k8sedu.language import Words
 from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.plots import charts
@@ -52,7 +53,7 @@ def _draw_packet(kind: str, place: str, origin: str, title: Words, language: str
     step = next(
         step for step in arrivals if step.detail.container == "peer1" or not step.detail.container
     )
-    frame = views.film(peers()).frames[step.index]
+    frame = docker_film(peers()).frames[step.index]
     return still(frame.scene, frame.time_us, title=title, language=language)
 
 
@@ -113,11 +114,11 @@ FIGURES: dict[str, Draw] = {
     ),
     "docker-growth.svg": add_svg_title(
         "Table rows, rules and conflicts by number of containers on one host",
-        lambda: charts.svg(views.growth_chart(simulate_port_conflicts(), language="en")),
+        lambda: charts.svg(growth_chart(simulate_port_conflicts(), language="en")),
     ),
     "docker-addresses.svg": add_svg_title(
         "Which container had which address, and when",
-        lambda: charts.svg(views.address_timeline(simulate_address_reuse(), language="en")),
+        lambda: charts.svg(address_timeline(simulate_address_reuse(), language="en")),
     ),
 }
 """File name → figure. Matplotlib charts are only in English, because their text becomes outlines,

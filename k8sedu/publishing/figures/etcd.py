@@ -13,8 +13,13 @@ from k8sedu.etcd.lab.leases import simulate_lease_plan
 from k8sedu.etcd.lab.store import SCENES
 from k8sedu.etcd.sim.replay import run_commands
 from k8sedu.etcd.views.api_scene import Call, Card, api_scene
+from k8sedu.etcd.views.lease.charts import lease_timeline
+from k8sedu.etcd.views.lease.film import lease_film
+from k8sedu.etcd.views.member.film import member_film
 from k8sedu.etcd.views.requests.film import request_film
 from k8sedu.etcd.views.term_revision.scene import term_revision_scene
+from k8sedu.etcd.views.term_revision.timelines import watch_lanes
+from k8sedu.etcd.views.trees.film import story_film
 from k8sedu.language import Words
 from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.plots import charts
@@ -34,7 +39,7 @@ REVISION_AND_KEY = (
 
 
 def _draw_store_after(lines: tuple[str, ...], title: Words, language: str) -> str:
-    frame = views.story_film(run_commands(lines)).frames[-1]
+    frame = story_film(run_commands(lines)).frames[-1]
     return still(frame.scene, frame.time_us, title=title, language=language)
 
 
@@ -109,7 +114,7 @@ TXN = (
 
 def lease(language: str) -> str:
     """Draw a lease that a new leader resets before it expires, beside one that is renewed."""
-    frame = views.lease_film(simulate_lease_plan(lease_plans.SCENES["reset"][1])).frames[-1]
+    frame = lease_film(simulate_lease_plan(lease_plans.SCENES["reset"][1])).frames[-1]
     return still(frame.scene, frame.time_us, language=language)
 
 
@@ -306,7 +311,7 @@ at 1.3s c1: put a 5; at 1.35s c1: put b 6
 def member(language: str) -> str:
     """Draw a leader whose newest entry is in its own WAL, but not yet in a majority."""
     run = etcd.simulate(MEMBER_WRITES, duration="1.37s", disk_ms=5, catch_up_entries=2)
-    scene = [frame.scene for frame in views.member_film(run).frames if frame.kind == "fsync"][-1]
+    scene = [frame.scene for frame in member_film(run).frames if frame.kind == "fsync"][-1]
     return still(scene, title=scene.title, language=language)
 
 
@@ -370,7 +375,7 @@ FIGURES: dict[str, Draw] = {
     ),
     "etcd-watch.svg": add_svg_title(
         "What two watchers received, and when",
-        lambda: charts.svg(views.watch_lanes(cluster(), language="en")),
+        lambda: charts.svg(watch_lanes(cluster(), language="en")),
     ),
     "etcd-lease.svg": add_svg_title(
         "The remaining TTL of two leases: KeepAlives, the reset by a new leader, and an expiry",
@@ -381,7 +386,7 @@ FIGURES: dict[str, Draw] = {
     ),
     "etcd-lease-timeline.svg": add_svg_title(
         "Two leases, one of which expires",
-        lambda: charts.svg(views.lease_timeline(leases(), language="en")),
+        lambda: charts.svg(lease_timeline(leases(), language="en")),
     ),
     "etcd-txn.svg": add_svg_title(
         "A transaction as if, then, else, with the data that its comparisons saw",

@@ -6,6 +6,7 @@ from k8sedu import kube
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.views import cycle_film, preemption_film
+from k8sedu.kube.views.cluster.film import film as kube_film
 from k8sedu.language import Words
 from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.rendering.svg import still
@@ -16,7 +17,7 @@ def architecture(language: str) -> str:
     run = kube.simulate(
         commands=["at 1s create deployment web --image=web:1 --replicas=4"], duration_s=5
     )
-    ready = next(frame for frame in kube.views.film(run).frames if frame.kind == "ready")
+    ready = next(frame for frame in kube_film(run).frames if frame.kind == "ready")
     title = Words("How a Deployment starts", "一个 Deployment 如何运行起来")
     return still(ready.scene, ready.time_us, title=title, language=language)
 

@@ -7,6 +7,7 @@ from k8sedu import Say, Trace, Words, kube, raft
 from k8sedu.homework.judges.controllers import DEFINITION
 from k8sedu.kube.kubelet.story import HUNG_BEHAVIOR, HUNG_POD
 from k8sedu.publishing.figures import Draw, add_svg_title
+from k8sedu.raft.views.plots.charts import term_timeline
 from k8sedu.stage.export.formats import FORMATS, export_to_bytes
 from k8sedu.stage.export.options import Options
 from k8sedu.stage.plots import charts
@@ -109,7 +110,7 @@ def takeover() -> str:
 def partition() -> str:
     """Chart the terms of a server that is partitioned away and returns, without PreVote."""
     run = raft.simulate("at 600ms partition n1 | n2 n3 n4 n5 until 2s", seed=7, duration="3s")
-    return charts.svg(raft.views.term_timeline(run, language="en"))
+    return charts.svg(term_timeline(run, language="en"))
 
 
 def situation() -> str:

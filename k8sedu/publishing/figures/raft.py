@@ -16,16 +16,9 @@ from k8sedu.publishing.figures import add_svg_title
 from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.papers.figures import FIGURE_7, FIGURE_7_TERM
 from k8sedu.raft.sim.experiments import fig16
-from k8sedu.raft.views import (
-    commit_timeline,
-    election_cdf,
-    figure_8,
-    log_repair,
-    message_lanes,
-    role_diagram,
-    term_timeline,
-)
+from k8sedu.raft.views import election_cdf, figure_8, log_repair, role_diagram
 from k8sedu.raft.views.election.film import film
+from k8sedu.raft.views.plots.charts import commit_timeline, message_lanes, term_timeline
 from k8sedu.stage import film_strip
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.plots import charts

@@ -16,9 +16,7 @@ def election() -> str:
     faults = ["at 0 timeout n1", "at 350 crash n1"]
     network = Network(delay_ms=(12, 24))
     run = raft.simulate(seed=336, duration_ms=820, network=network, faults=faults)
-    return _draw_last_step(
-        raft.views.play(run, start_ms=290), lambda frame: frame.kind == "become_leader"
-    )
+    return _draw_last_step(run.play(start=290), lambda frame: frame.kind == "become_leader")
 
 
 def term_and_revision() -> str:
@@ -45,14 +43,14 @@ def scheduling() -> str:
     workload = borg.small_cell.workload(web_priority=200)
     run = borg.simulate(workload, seed=borg.small_cell.SEED, duration_ms=6_000)
     return _draw_last_step(
-        borg.views.play(run), lambda frame: (frame.kind, frame.actor) == ("place", "web/0")
+        run.play(), lambda frame: (frame.kind, frame.actor) == ("place", "web/0")
     )
 
 
 def service() -> str:
     """Draw a Service with four Pods, one of which is not ready."""
     run = proxy.simulate(["at 1000 unready web-4"], pods=4, outside_per_s=3, duration_ms=3_000)
-    return _draw_last_step(proxy.views.play(run))
+    return _draw_last_step(run.play())
 
 
 def _draw_last_step(player: Player, is_wanted: Callable[[Frame], bool] = bool) -> str:

@@ -7,6 +7,9 @@ from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.plots import charts
 from k8sedu.stage.rendering.svg import still
 from k8sedu.swarm import views
+from k8sedu.swarm.views.charts import manager_timeline, slot_timeline, version_timeline
+from k8sedu.swarm.views.film import film as swarm_film
+from k8sedu.swarm.views.update import update_film
 from k8sedu.trace import Trace
 
 WEB = swarm.Service(
@@ -40,7 +43,7 @@ def simulate_lost_quorum() -> Trace:
 
 def draw_paused_update(language: str) -> str:
     """Draw the service with half of its tasks updated."""
-    film = views.update_film(bad_update())
+    film = update_film(bad_update())
     updates = bad_update().where("update_status")
     pause = next(step for step in updates if step.detail.status == "paused")
     frame = next(frame for frame in film.frames if frame.reached == pause.index + 1)
@@ -58,14 +61,14 @@ def mesh(language: str) -> str:
 def strategies(strategy: str, language: str) -> str:
     """Draw the same containers under one strategy."""
     run = swarm.simulate(seed=5, strategy=strategy, duration_ms=12_000)
-    film = views.film(run)
+    film = swarm_film(run)
     last = [frame for frame in film.frames if frame.kind == "place"][24]
     return still(last.scene, title=film.title, language=language)
 
 
 def leaderless(language: str) -> str:
     """Draw a cluster that has lost two of its managers: its tasks keep running."""
-    film = views.film(simulate_lost_quorum())
+    film = swarm_film(simulate_lost_quorum())
     frame = next(frame for frame in film.frames if frame.kind == "machine_down")
     return still(frame.scene, title=film.title, language=language)
 
@@ -105,15 +108,15 @@ FIGURES: dict[str, Draw] = {
     ),
     "swarm-versions.svg": add_svg_title(
         "The running versions: update, pause, rollback",
-        lambda: charts.svg(views.version_timeline(bad_update(), "web", language="en")),
+        lambda: charts.svg(version_timeline(bad_update(), "web", language="en")),
     ),
     "swarm-slots.svg": add_svg_title(
         "The tasks of each slot",
-        lambda: charts.svg(views.slot_timeline(bad_update(), "web", language="en")),
+        lambda: charts.svg(slot_timeline(bad_update(), "web", language="en")),
     ),
     "swarm-reigns.svg": add_svg_title(
         "Which manager leads, and when none does",
-        lambda: charts.svg(views.manager_timeline(simulate_lost_quorum(), language="en")),
+        lambda: charts.svg(manager_timeline(simulate_lost_quorum(), language="en")),
     ),
 }
 """File name → figure. Matplotlib charts are only in English, because their text becomes outlines,

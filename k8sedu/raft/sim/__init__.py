@@ -1,6 +1,6 @@
 """Raft in time: whole groups with networks, disks, clocks, clients and faults, recorded as traces.
 
-1. `simulate` runs a group and returns its `Trace`; `fork` repeats a trace with a different future
+1. `simulate` runs a group and returns its `Trace`; `RERUNS` repeats a trace with a different future
 2. `server`, `clients`, `world`, `initial_state` - the actors in a run; see also
    `k8sedu.raft.parameters` and `k8sedu.raft.faults` (`pacing` finds the times of lines that have
    none, and `processes` turns users' code into lines)
@@ -50,7 +50,6 @@ __all__ = [
     "Clients",
     "Parameters",
     "SimulationError",
-    "fork",
     "rerun",
     "run_scenario",
     "scenario_of",
@@ -291,6 +290,5 @@ RERUNS = Reruns(
     margin_ms=MARGIN_MS,
     read_script=PACING.read_script,
 )
-fork = RERUNS.fork
 rerun = RERUNS.rerun
 run_scenario = RERUNS.run_scenario

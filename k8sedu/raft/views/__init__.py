@@ -1,10 +1,8 @@
 """Films, charts and tables of Raft runs: each is a function of a trace, and never runs a
 simulation.
 
-- `play`: the animation of a run; `election_scene`: one moment of a run as shapes; `caption`: one
-  sentence on why a step happened
-- `term_timeline`, `message_lanes`, `commit_timeline`, `election_cdf`: matplotlib charts; each takes
-  `ax=` and returns Axes
+- `election_scene`: one moment of a run as shapes; `caption`: one sentence on why a step happened
+- `election_cdf`: a matplotlib chart; it takes `ax=` and returns Axes
 - `table`, `log_table`, `quorum_table`: pandas; `role_diagram`: the roles, drawn from the state
   machine's own table; `log_repair`, `figure_8`: two figures of the paper
 - `situation_figure`: your own servers and logs, as on an exam sheet
@@ -18,8 +16,6 @@ from typing import TYPE_CHECKING
 from k8sedu.loading.lazy import attach
 
 if TYPE_CHECKING:
-    from k8sedu.raft.views.election.film import film as film
-    from k8sedu.raft.views.election.film import play as play
     from k8sedu.raft.views.election.scene import election_scene as election_scene
     from k8sedu.raft.views.narration import captions as captions
     from k8sedu.raft.views.narration.captions import caption as caption
@@ -28,9 +24,6 @@ if TYPE_CHECKING:
     from k8sedu.raft.views.paper_figures.log_pictures import log_repair as log_repair
     from k8sedu.raft.views.paper_figures.own_figure import situation_figure as situation_figure
     from k8sedu.raft.views.plots.cdf import election_cdf as election_cdf
-    from k8sedu.raft.views.plots.charts import commit_timeline as commit_timeline
-    from k8sedu.raft.views.plots.charts import message_lanes as message_lanes
-    from k8sedu.raft.views.plots.charts import term_timeline as term_timeline
     from k8sedu.raft.views.tables import log_table as log_table
     from k8sedu.raft.views.tables import quorum_table as quorum_table
     from k8sedu.raft.views.tables import table as table

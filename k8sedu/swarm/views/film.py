@@ -22,7 +22,6 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, whole_animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.swarm.views.captions import caption
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.view_options import takes
@@ -65,9 +64,6 @@ def film(
         ),
     )
     return replace(with_managers, marks=marks, jumps=jumps, legend=(*schedule.legend, *LEGEND))
-
-
-play = player_of(film, "play")
 
 
 def title_of(trace: Trace) -> Words:

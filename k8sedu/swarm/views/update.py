@@ -23,7 +23,6 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.theme import VERSION_COLORS
 from k8sedu.stage.signatures import whole_animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.swarm.mode.task import STATES
 from k8sedu.swarm.views import captions
 from k8sedu.swarm.views.update_lecture import choose_update_steps, label_nodes, update_lecture
@@ -123,9 +122,6 @@ def update_film(
         theme=theme,
         lecture=update_lecture(steps, name, title),
     )
-
-
-play_update = player_of(update_film, "play_update")
 
 
 def update_scene(

@@ -14,24 +14,21 @@ from k8sedu.loading.lazy import public_names
 from k8sedu.markup.needed import free_names, lines_for
 
 EXAMPLES = {
-    "raft": "run = raft.simulate(size=5, seed=8)\nraft.views.play(run)",
-    "etcd": (
-        'run = etcd.run_commands(["put a 1", "put b 2", "put a 3", "delete'
-        ' b"])\netcd.views.play(run)'
-    ),
+    "raft": "run = raft.simulate(size=5, seed=8)\nrun.play()",
+    "etcd": ('run = etcd.run_commands(["put a 1", "put b 2", "put a 3", "delete b"])\nrun.play()'),
     "protocol": (
         'run = protocol.simulate("bully", faults=["at 500 crash n4"])\nprotocol.play(run)'
     ),
     "docker": (
         'run = docker.simulate(["docker run -d -p 8080:80 --name web nginx", "outside curl'
-        ' 192.168.0.10:8080"])\ndocker.views.play(run)'
+        ' 192.168.0.10:8080"])\nrun.play()'
     ),
-    "mesos": "run = mesos.simulate(seed=5, duration_ms=5_000)\nmesos.views.play(run)",
-    "swarm": 'run = swarm.simulate(seed=5, strategy="random")\nswarm.views.play(run)',
-    "borg": "run = borg.simulate(seed=5, preemption=False)\nborg.views.play(run)",
+    "mesos": "run = mesos.simulate(seed=5, duration_ms=5_000)\nrun.play()",
+    "swarm": 'run = swarm.simulate(seed=5, strategy="random")\nrun.play()',
+    "borg": "run = borg.simulate(seed=5, preemption=False)\nrun.play()",
     "kube": (
         'run = kube.simulate(commands="at 1s create deployment web --image=web:1 --replicas=2",'
-        " duration_s=20)\nkube.views.play(run)"
+        " duration_s=20)\nrun.play()"
     ),
 }
 """The first part of a laboratory's name, such as `raft` → example code for its cell."""
@@ -42,7 +39,7 @@ def example_for(laboratory: str) -> str:
 
     >>> print(example_for("raft.lab"))
     run = raft.simulate(size=5, seed=8)
-    raft.views.play(run)
+    run.play()
     """
     return EXAMPLES[laboratory.partition(".")[0]]
 
@@ -58,7 +55,7 @@ def example_in(text: str, lesson: Sequence[str]) -> str:
     'raft.simulate(size=one)'
     >>> print(example_in("Try it.", ["from k8sedu import etcd"]))
     run = etcd.run_commands(["put a 1", "put b 2", "put a 3", "delete b"])
-    etcd.views.play(run)
+    run.play()
     """
     quoted_call = next(
         (code for code in re.findall(r"`([^`]+)`", text) if _is_runnable_call(code, lesson)), ""

@@ -8,6 +8,7 @@ from support.picture_laws import broken, said, shown
 
 from k8sedu import borg
 from k8sedu.borg.machine.reclamation import Estimation
+from k8sedu.borg.views.schedule import film as borg_film
 from k8sedu.trace import Frozen, Trace
 from k8sedu.workload import Job, Machine, Resources, Workload
 
@@ -48,7 +49,7 @@ def test_the_part_nodes_shows_the_present(seed: int) -> None:
 def test_the_last_picture_names_jobs_bands_and_attributes(seed: int) -> None:
     """Each band has its own pattern, and an attribute that decides nothing is left out."""
     run = simulate_mix(seed)
-    film = borg.views.film(run)
+    film = borg_film(run)
     texts = said(film.frames[-1])
     shapes = shown(film.frames[-1])
     keys = {"a": "best effort", "b": "batch", "c": "prod", "d": "monitor"}
@@ -78,7 +79,7 @@ def test_spreading_is_named_only_where_it_decides(priority: int, protects: bool)
         duration="1s",
         protect_prod=protects,
     )
-    frames = [frame for frame in borg.views.film(run).frames if frame.kind in {"place", "end"}]
+    frames = [frame for frame in borg_film(run).frames if frame.kind in {"place", "end"}]
     spreads = protects and priority == 200
     assert ["spread" in frame.scene.caption.en for frame in frames] == [False, spreads, spreads]
 
@@ -96,7 +97,7 @@ def test_a_batch_task_is_examined_against_reservations(machines: int) -> None:
     run = borg.simulate(
         Workload.of(fleet, jobs), seed=1, duration="9s", reclamation=True, estimation=estimation
     )
-    film = borg.views.film(run)
+    film = borg_film(run)
     last = run[-1].frame
     bar = f"machine/{last.tasks['scan/0'].machine}/cpu"
     landed = shown([frame for frame in film.frames if frame.kind == "place"][-1])
@@ -114,7 +115,7 @@ def test_a_batch_task_is_examined_against_reservations(machines: int) -> None:
 def read_ending(*jobs: Job) -> tuple[str, dict[str, str]]:
     """Return the last caption and the last labels of a run on one machine."""
     workload = Workload((Machine("m1", SIZE, {"arch": "arm"}),), jobs)
-    frame = borg.views.film(borg.simulate(workload, duration="3s")).frames[-1]
+    frame = borg_film(borg.simulate(workload, duration="3s")).frames[-1]
     return frame.scene.caption.en, said(frame)
 
 

@@ -8,6 +8,7 @@ from support.picture_laws import broken, said, shown
 
 from k8sedu import borg
 from k8sedu.borg.cluster_state.bands import may_preempt
+from k8sedu.borg.views.schedule import film as borg_film
 from k8sedu.stage.animation.document import Frame
 from k8sedu.trace import Step, Trace
 from k8sedu.workload import Job, Machine, Resources, Workload
@@ -78,7 +79,7 @@ def check_rows(run: Trace, step: Step, frame: Frame) -> None:
 def test_every_decision_agrees_with_its_run(seed: int) -> None:
     """Reasons have the true room, terms add up, the winner is lit, and the victims are queued."""
     run = random_run(seed, think_ms=20)
-    film = borg.views.film(run)
+    film = borg_film(run)
     assert broken(film, most=3, lines=2) == []
     steps = [step for step in run if step.kind in {"place", "refuse"}]
     frames = [frame for frame in film.frames if frame.kind in {"place", "refuse"}]
@@ -106,7 +107,7 @@ def test_every_decision_agrees_with_its_run(seed: int) -> None:
 def test_the_stages_come_in_order_and_tell_no_more_than_has_happened() -> None:
     """Verdicts appear row by row, then scores; the victim leaves before the task lands."""
     run = borg.simulate(borg.small_cell.workload(web_priority=200), duration_ms=5_000)
-    frames = [frame for frame in borg.views.film(run).frames if frame.actor == "web/0"]
+    frames = [frame for frame in borg_film(run).frames if frame.actor == "web/0"]
     seen = [
         (
             frame.scene.stage,
@@ -133,7 +134,7 @@ def test_the_stages_come_in_order_and_tell_no_more_than_has_happened() -> None:
 @pytest.mark.filterwarnings("ignore:reclamation= has no effect")
 def test_an_awkward_cell_is_legible_and_whole(machines: int, name: str, settings: dict) -> None:
     """In every form, the rows and the count of the others are all machines, with the winner."""
-    film = borg.views.film(random_run(1, machines=machines, name=name, **settings))
+    film = borg_film(random_run(1, machines=machines, name=name, **settings))
     assert broken(film, most=3, lines=2) == []
     last = max(place for place, frame in enumerate(film.frames) if frame.kind == "place")
     for frame in (film.frames[last], film.phone[last], film.lecture.frames[-1]):
@@ -146,5 +147,5 @@ def test_an_awkward_cell_is_legible_and_whole(machines: int, name: str, settings
 def test_a_cell_without_jobs_is_drawn() -> None:
     """An empty queue says so."""
     fleet = [Machine("m1", Resources.of(cpu="4"))]
-    film = borg.views.film(borg.simulate(Workload.of(fleet, []), duration_ms=1_000))
+    film = borg_film(borg.simulate(Workload.of(fleet, []), duration_ms=1_000))
     assert said(film.frames[-1])["queue/empty"] == "nothing is pending"

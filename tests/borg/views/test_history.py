@@ -4,6 +4,7 @@ import pytest
 from support.picture_laws import broken, said, shown
 
 from k8sedu import borg
+from k8sedu.borg.views.schedule import film as borg_film
 from k8sedu.workload import Job, Machine, Resources, Workload
 
 SIZE = Resources.of(cpu="8", memory="32Gi")
@@ -25,7 +26,7 @@ def test_a_cascade_names_each_victim_and_its_cause() -> None:
         Job("index", "bob", LARGE, 1, 100, 1_000),
         Job("db", "eve", LARGE, 1, 200, 2_000, constraints={"disk": "flash"}),
     ]
-    film = borg.views.film(borg.simulate(Workload.of(machines, jobs), duration="3s"))
+    film = borg_film(borg.simulate(Workload.of(machines, jobs), duration="3s"))
     for frames in (film.frames, film.phone, film.lecture.frames):
         history = read_history(frames[-1])
         assert "db/0 preempts index/0 on m1: needs disk=flash; priority 200 > 100" in history
@@ -37,7 +38,7 @@ def test_a_task_moves_after_a_crash() -> None:
     machines = [Machine(f"m{n}", SIZE, {"rack": rack}) for n, rack in enumerate("aabbc")]
     workload = Workload.of(machines, [Job("web", "ann", SMALL, 3, 200)])
     run = borg.simulate(workload, script="at 1s crash m4", duration="8s")
-    last = borg.views.film(run).frames[-1]
+    last = borg_film(run).frames[-1]
     moved = run.where("place")[-1].detail
     assert said(last)["machine/m4/verdict"] == "crashed"
     assert read_history(last).startswith(
@@ -53,7 +54,7 @@ def test_the_scorer_is_named_where_it_decides(scorer: str, cause: str) -> None:
     """E-PVM separates the two tasks by itself, so spreading is not the cause."""
     machines = [Machine("m1", SIZE), Machine("m2", SIZE)]
     workload = Workload.of(machines, [Job("logs", "ann", SMALL, 2, 100)])
-    last = borg.views.film(borg.simulate(workload, scorer=scorer, duration="1s")).frames[-1]
+    last = borg_film(borg.simulate(workload, scorer=scorer, duration="1s")).frames[-1]
     assert read_history(last).endswith(cause)
     assert last.scene.caption.en == "Decided by the packing score."
 
@@ -63,7 +64,7 @@ def test_many_faults_are_grouped() -> None:
     machines = [Machine(f"worker-{n}", SIZE) for n in range(20)]
     script = "\n".join(f"at 1s crash worker-{n} until 1500ms" for n in range(15))
     workload = Workload.of(machines, [Job("web", "ann", SMALL)])
-    film = borg.views.film(borg.simulate(workload, script=script, duration="2s"))
+    film = borg_film(borg.simulate(workload, script=script, duration="2s"))
     for frames in (film.frames, film.phone, film.lecture.frames):
         assert "a machine crashes (15×); a machine is back (15×)" in read_history(frames[-1])
     assert broken(film, most=1, lines=2) == []
@@ -76,7 +77,7 @@ def test_hybrid_scoring_may_choose_the_looser_fit() -> None:
         Machine("large", Resources.of(cpu="24", memory="32Gi")),
     ]
     run = borg.simulate(Workload.of(machines, [Job("logs", "ann", LARGE, 1, 100)]), duration="1s")
-    history = read_history(borg.views.film(run).frames[-1])
+    history = read_history(borg_film(run).frames[-1])
     assert "goes to large" in history
     assert "avoids stranding" in history
 
@@ -85,7 +86,7 @@ def test_a_cause_counts_the_tasks_for_which_it_holds() -> None:
     """Only the last of three tasks has no choice."""
     machines = [Machine(f"m{n}", SIZE) for n in range(3)]
     run = borg.simulate(Workload.of(machines, [Job("logs", "ann", LARGE, 3, 100)]), duration="1s")
-    assert read_history(borg.views.film(run).frames[-1]).endswith("no room elsewhere (1 task)")
+    assert read_history(borg_film(run).frames[-1]).endswith("no room elsewhere (1 task)")
 
 
 def test_a_rejected_request_does_not_frame_a_running_task() -> None:
@@ -96,5 +97,5 @@ def test_a_rejected_request_does_not_frame_a_running_task() -> None:
         Job("logs", "bob", SMALL, 1, 100),
     ]
     run = borg.simulate(Workload.of([Machine("m1", SIZE)], jobs), duration="2s")
-    shapes = shown(borg.views.film(run).frames[-1])
+    shapes = shown(borg_film(run).frames[-1])
     assert shapes["machine/m1/request/cpu"].h < shapes["machine/m1/cpu/logs/0"].h / 2

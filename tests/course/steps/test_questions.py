@@ -163,7 +163,7 @@ def test_the_answer_says_to_press_play(
     cell: list[Place], tmp_path: Path, step: int, needs_play: bool
 ) -> None:
     """An animation that waits at its beginning does not show the answer yet."""
-    player = raft.views.play(raft.simulate(size=1, seed=1, duration_ms=400))
+    player = raft.simulate(size=1, seed=1, duration_ms=400).play()
     player.step = step
     question = Question(TEXT, Progress(tmp_path, ""))
     reveal = Reveal(question, (lambda: player,), None, holds=True, values={})

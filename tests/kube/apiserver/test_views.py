@@ -5,7 +5,7 @@ import pytest
 
 from k8sedu import kube
 from k8sedu.kube.apiserver.sim import tell
-from k8sedu.kube.apiserver.views import CAPTIONS, ApiStoryError, caption, film, play, scene
+from k8sedu.kube.apiserver.views import CAPTIONS, ApiStoryError, caption, film, scene
 from k8sedu.kube.views.story_lecture import caption as short_caption
 from k8sedu.trace import Frozen, Trace
 
@@ -81,7 +81,7 @@ def test_the_film_jumps_to_refusals(trace: Trace, tmp_path: Path) -> None:
     """A button jumps to the rejected requests, and the film can be saved."""
     (jump,) = film(trace).jumps
     assert [trace[index].kind for index in jump.steps] == ["conflict", "expired"]
-    path = play(trace, language="zh").save(tmp_path / "api.html")
+    path = trace.play(language="zh").save(tmp_path / "api.html")
     assert "ann" in path.read_text(encoding="utf-8")
 
 

@@ -4,10 +4,10 @@ from itertools import pairwise
 
 import pytest
 
-from k8sedu.kube import views
 from k8sedu.kube.sim import LiveCluster
 from k8sedu.kube.sim.brief import BriefRun, FilmedRolloutRun, FilmedRun, RolloutRun
 from k8sedu.kube.sim.settings import Settings
+from k8sedu.kube.views.cluster.film import film as kube_film
 
 LINES = [
     "at 0s create deployment web --image=web:1 --replicas=3",
@@ -56,7 +56,7 @@ def test_a_filmed_rollout_has_the_film_of_the_complete_run() -> None:
     for kind in (LiveCluster, FilmedRun, FilmedRolloutRun):
         run = kind(Settings(nodes=2, etcd_members=0), seed=3, files={})
         run.go_on(ROLLOUT, until_us=25_000_000)
-        films.append(views.film(run.trace()))
+        films.append(kube_film(run.trace()))
     assert films[0] == films[1] == films[2]
     assert "lost" in {frame.kind for frame in films[1].frames}
 

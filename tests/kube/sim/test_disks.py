@@ -8,8 +8,8 @@ import pytest
 
 import k8sedu
 from k8sedu.kube.sim import run_scenario
-from k8sedu.kube.views import ordinal_timeline, ordinals_film
-from k8sedu.kube.views.ordinals import OrdinalsError
+from k8sedu.kube.views.ordinal_charts import ordinal_timeline
+from k8sedu.kube.views.ordinals import OrdinalsError, ordinals_film
 from k8sedu.trace import Trace
 
 SCENARIO = Path(k8sedu.__file__).parent / "kube" / "scenarios" / "database.scenario"

@@ -4,6 +4,7 @@ import pytest
 from matplotlib.patches import FancyBboxPatch
 
 from k8sedu import kube
+from k8sedu.kube.views.object_chart import object_map
 from k8sedu.kube.views.pod_spans import RunError
 from k8sedu.trace import Trace
 
@@ -19,7 +20,7 @@ def test_every_related_object_has_a_box_of_its_own(shop: Trace) -> None:
     """The diagram has nine Pods on their nodes, their owners, Services, PVCs and the autoscaler,
     without overlaps.
     """
-    ax = kube.views.object_map(shop, at_s=20, language="zh", theme="dark")
+    ax = object_map(shop, at_s=20, language="zh", theme="dark")
     boxes = [patch for patch in ax.patches if isinstance(patch, FancyBboxPatch)]
     assert len({(box.get_x(), box.get_y()) for box in boxes}) == len(boxes) == 21
     assert [text.get_text() for text in ax.texts].count("node-1") == 3
@@ -45,6 +46,6 @@ def test_a_run_without_objects_is_refused() -> None:
     with pytest.raises(
         RunError, match="found no related objects at 1 s; choose a time when a Deployment"
     ):
-        kube.views.object_map(kube.simulate(duration_s=1, nodes=1))
+        object_map(kube.simulate(duration_s=1, nodes=1))
     with pytest.raises(RunError, match="got a run without frames"):
-        kube.views.object_map(kube.simulate(duration_s=1, nodes=1, frames=False))
+        object_map(kube.simulate(duration_s=1, nodes=1, frames=False))

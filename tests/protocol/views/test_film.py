@@ -13,6 +13,7 @@ from k8sedu.course.reference_raft import Server
 from k8sedu.errors import K8sEduError
 from k8sedu.protocol.examples import bully, clocks, lock, two_phase
 from k8sedu.protocol.notation import text_of
+from k8sedu.protocol.views.film import film as protocol_film
 from k8sedu.raft.whole.client import Client
 from k8sedu.raft.whole.stages import group
 from k8sedu.stage.scenes.shapes import Line
@@ -154,7 +155,7 @@ def run_of(name):
         trace = protocol.simulate(group(Server, "store", size=5), duration_ms=350, faults=FAULTS)
     else:
         trace = protocol.trace_of(FOUND[name]())
-    return trace, protocol.views.film(trace)
+    return trace, protocol_film(trace)
 
 
 @pytest.mark.parametrize("name", [*FOUND, "raft"])
@@ -224,7 +225,7 @@ def test_a_long_run_counts_what_it_leaves_out():
     assert len(steps) - len(gaps) + sum(gaps) + quiet == len(trace)
     kinds = {frame.kind for frame in film.frames}
     assert {"crash", "partition", "heal", "pause", "resume", "restart"} <= kinds
-    part = protocol.views.film(trace, every_step=True, start_ms=130, end_ms=140)
+    part = protocol_film(trace, every_step=True, start_ms=130, end_ms=140)
     assert len(part.frames) == len(trace.between(130_000, 140_001))
 
 
@@ -242,7 +243,7 @@ def test_a_calm_phase_is_unrolled_until_it_has_shown_enough():
         trace = protocol.trace_of(found)
     times = [round(step.time_ms * 1000) for step in found.replay().steps[3:34]]
     assert [step.detail.clock_us for step in trace[2:33]] == times
-    last = protocol.views.film(trace).frames[-1].scene.caption.en
+    last = protocol_film(trace).frames[-1].scene.caption.en
     assert last.startswith(
         "**Progress condition not met:** The nodes agree on pizza. The animation"
     )
@@ -296,7 +297,7 @@ def test_seven_servers_are_a_table_without_a_cut_value():
     """The dicts of the leader fit, because neighbors with the same value are joined."""
     system = group(Server, "store", size=7)
     trace = protocol.simulate(system, duration_ms=30, faults=["at 0 timeout n1"])
-    film = protocol.views.film(trace)
+    film = protocol_film(trace)
     texts = said(film.frames[-1])
     assert trace[-1].frame.nodes["n1"].variables.role == texts["node/n1/role/0"] == "leader"
     assert len(set(trace[-1].frame.nodes["n1"].variables.next_index.values())) == 1
@@ -327,7 +328,7 @@ def test_requests_roles_and_logs_read_as_their_author_means_them():
         texts = said(frame)
         assert texts["row/1/text"] == "request(number=1, read x)"
         assert texts["node/n1/state/0"] == "Leader"
-    chosen = protocol.views.film(run_of("wrong read")[0], variables=["entries"])
+    chosen = protocol_film(run_of("wrong read")[0], variables=["entries"])
     assert [said(chosen.phone[1])[f"node/n1/entries/{at}/term"] for at in range(3)] == [*"112"]
 
 
@@ -336,7 +337,7 @@ def test_a_repeated_setting_of_the_network_changes_nothing(line):
     """Its caption says so, also if the line has no end."""
     system = protocol.System({"a": bully.Member([], ["b"]), "b": bully.Member(["a"], [])})
     run = protocol.simulate(system, faults=[f"at 10 {line}", f"at 20 {line}"], duration_ms=30)
-    captions = [frame.scene.caption.en for frame in protocol.views.film(run).frames]
+    captions = [frame.scene.caption.en for frame in protocol_film(run).frames]
     assert f"**“at 20 {line}” changes nothing at this point.**" in captions
 
 

@@ -6,6 +6,7 @@ from k8sedu import raft
 from k8sedu.language import Words
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.faults.orders import plan_membership_change
+from k8sedu.raft.views.election.film import film as raft_film
 from k8sedu.sim.faults import (
     align_timers,
     block,
@@ -317,7 +318,7 @@ def test_one_more_fault_is_one_value(monkeypatch: pytest.MonkeyPatch) -> None:
         FAULTS.kinds, "unplug", kind.does(lambda world, *, node: world.record("unplug", node))
     )
     trace = run("at 0.5s unplug n2")
-    film = raft.views.film(trace)
+    film = raft_film(trace)
     frame = next(frame for frame in film.frames if frame.kind == "unplug")
     assert frame.scene.caption == Words("**n2 is unplugged.**", "**n2 被拔掉。**")
     assert ("key", Words("n2 is unplugged", "n2 被拔掉")) in [

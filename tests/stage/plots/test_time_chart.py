@@ -7,13 +7,16 @@ import pytest
 from matplotlib.axes import Axes
 
 from k8sedu import Trace, etcd, scheduler, service, workload
+from k8sedu.etcd.views.term_revision.timelines import watch_lanes
+from k8sedu.kube.proxy.views.failover import failover_timeline
 from k8sedu.kube.scheduler.builders import node, pod
+from k8sedu.kube.scheduler.views.waiting import queue_timeline
 
 OLDER = {
-    "watches": etcd.views.watch_lanes,
+    "watches": watch_lanes,
     "utilization": workload.views.utilisation_timeline,
-    "queue": scheduler.views.queue_timeline,
-    "failover": service.views.failover_timeline,
+    "queue": queue_timeline,
+    "failover": failover_timeline,
 }
 
 

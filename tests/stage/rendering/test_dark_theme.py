@@ -3,7 +3,7 @@ import re
 import pytest
 
 from k8sedu.raft import simulate
-from k8sedu.raft.views import term_timeline
+from k8sedu.raft.views.plots.charts import term_timeline
 from k8sedu.stage.plots import charts
 from k8sedu.stage.rendering.dark_theme import recolor_svg
 from k8sedu.stage.scenes.theme import PALETTE, PAPER, colour, contrast

@@ -6,6 +6,7 @@ import pytest
 from support.picture_laws import said
 
 from k8sedu import Say, borg, etcd, raft, scheduler
+from k8sedu.borg.views.architecture import architecture_film
 from k8sedu.kube.scheduler.builders import node, pod
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.scenes.scene import walk
@@ -137,7 +138,7 @@ def test_borgs_architecture_has_parts_and_explains_its_signs():
         "machine/m1",
         "machine/m1/name",
     }
-    for frame in borg.views.architecture_film(reclaim()).frames:
+    for frame in architecture_film(reclaim()).frames:
         assert measure_least_pt(frame.scene) >= 16
         explained = {text.partition(":")[0] for text in said(frame).values() if ":" in text}
         signs = (shape.text for shape in frame.scene.shapes if isinstance(shape, Token))

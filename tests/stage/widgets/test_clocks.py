@@ -11,7 +11,7 @@ def test_two_films_have_different_titles() -> None:
     """Of two runs with the same title, the one with a crash is called after it."""
     calm = raft.simulate(size=3, seed=7, duration_ms=600)
     crashed = raft.simulate(size=3, seed=7, duration_ms=600, faults=["at 500 crash n1"])
-    row = together(raft.views.play(crashed), raft.views.play(calm))
+    row = together(crashed.play(), calm.play())
     titles = [player.film.title for player in row.children]
     assert titles == [
         Words("n1 crashes", "n1 崩溃"),
@@ -21,6 +21,6 @@ def test_two_films_have_different_titles() -> None:
 
 def test_a_row_is_shown_with_its_live_widget(capsys: pytest.CaptureFixture[str]) -> None:
     """A notebook gets the row's widget, with ipywidgets 7 of Google Colab, too."""
-    row = together(raft.views.play(raft.simulate(size=3, seed=7, duration_ms=600)))
+    row = together(raft.simulate(size=3, seed=7, duration_ms=600).play())
     row._ipython_display_()
     assert f"'model_id': '{row.model_id}'" in capsys.readouterr().out

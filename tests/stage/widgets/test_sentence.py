@@ -1,6 +1,6 @@
 """A sentence as the output of a cell."""
 
-from k8sedu import kube, raft
+from k8sedu import kube
 from k8sedu.language import Words
 from k8sedu.stage.widgets.sentence import Sentence
 
@@ -13,7 +13,5 @@ def test_markers_become_html() -> None:
 
 
 def test_a_search_without_a_finding_can_be_played() -> None:
-    """`play(find_violation(...))` says that there is no run, in both systems."""
-    nothing = None
-    for play in (kube.views.play, raft.views.play):
-        assert "found no mistake" in repr(play(nothing))
+    """`play(find_violation(...))` says that there is no run."""
+    assert "found no mistake" in repr(kube.views.play(None))

@@ -27,12 +27,12 @@ from k8sedu.homework.judges.workloads.clusters import (
     run_within_limits,
 )
 from k8sedu.homework.remarks import Kind, Remark
-from k8sedu.kube import views
 from k8sedu.kube.api import quantity
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.rest.sessions import request_of
 from k8sedu.kube.sim import LiveCluster
 from k8sedu.kube.sim.settings import Settings
+from k8sedu.kube.views.cluster.film import film as kube_film
 from k8sedu.language import language, plural
 from k8sedu.sim.faults import Fault
 from k8sedu.stage.browser.embedding import page_part
@@ -351,7 +351,7 @@ class Session(Judge):
         repair = self._replay_session(value) if type(value) is str and value.strip() else ""
         if isinstance(repair, str):
             return ""
-        film = views.film(repair.trace, since_s=BEGIN_S - 1)
+        film = kube_film(repair.trace, since_s=BEGIN_S - 1)
         moment_us = self.moment_us(repair) or inf
         commands = (
             index

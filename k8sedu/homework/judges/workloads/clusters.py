@@ -22,7 +22,6 @@ from k8sedu.homework.judges.usual_names import (
     normalize_names,
     restore_student_names,
 )
-from k8sedu.kube import views
 from k8sedu.kube.api.fields import Value, plain
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects import (
@@ -34,11 +33,12 @@ from k8sedu.kube.api.objects import (
     Service,
 )
 from k8sedu.kube.apiserver.capacity import Capacity
-from k8sedu.kube.kubelet.views import film as node_film
+from k8sedu.kube.kubelet.views.film import film as node_film
 from k8sedu.kube.sim import LiveCluster
 from k8sedu.kube.sim.brief import BriefRun, FilmedRolloutRun, FilmedRun, RolloutRun
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.settings import Settings
+from k8sedu.kube.views.cluster.film import film as kube_film
 from k8sedu.kube.views.films import until
 from k8sedu.language import Words
 from k8sedu.sim.faults import Fault
@@ -182,7 +182,7 @@ def film(trace: Trace, start_s: int, mistake: Step | None = None) -> str:
     """
     if trace.system == SYSTEM:
         part = until(trace, mistake.time_us + AFTER_S * SECOND_US) if mistake else trace
-        document = views.film(part, since_s=start_s - BEFORE_S)
+        document = kube_film(part, since_s=start_s - BEFORE_S)
     else:
         document = node_film(trace)
     # `reached` counts the steps that have happened in a frame.

@@ -7,8 +7,7 @@
   from manifests or from many connections
 - `distribution_chart`, `distribution_table`: the shares of many requests compared with 1/n;
   `affinity_chart`: session affinity by client
-- `play`, `table`: a run over time in the same picture, and as a DataFrame
-- `failover_timeline`, `failover_table`: how long a dead Pod stayed in the nodes' rules
+- `table`: a run as a DataFrame
 - `rules_chart`, `first_packet_chart`, `rewrite_chart`, `cost_curves`, `cost_table`: the costs of
   thousands of Services
 """
@@ -24,8 +23,6 @@ if TYPE_CHECKING:
     from k8sedu.kube.proxy.views.costs import first_packet_chart as first_packet_chart
     from k8sedu.kube.proxy.views.costs import rewrite_chart as rewrite_chart
     from k8sedu.kube.proxy.views.costs import rules_chart as rules_chart
-    from k8sedu.kube.proxy.views.failover import failover_table as failover_table
-    from k8sedu.kube.proxy.views.failover import failover_timeline as failover_timeline
     from k8sedu.kube.proxy.views.graph import balancing_scene as balancing_scene
     from k8sedu.kube.proxy.views.graph import service_scene as service_scene
     from k8sedu.kube.proxy.views.modes import four_modes as four_modes
@@ -36,8 +33,6 @@ if TYPE_CHECKING:
     from k8sedu.kube.proxy.views.packet.film import packet_walk as packet_walk
     from k8sedu.kube.proxy.views.packet.film import packet_walk_film as packet_walk_film
     from k8sedu.kube.proxy.views.packet.film import walk_table as walk_table
-    from k8sedu.kube.proxy.views.runs.film import film as film
-    from k8sedu.kube.proxy.views.runs.film import play as play
     from k8sedu.kube.proxy.views.runs.film import table as table
     from k8sedu.kube.proxy.views.spread import distribution_chart as distribution_chart
     from k8sedu.kube.proxy.views.spread import distribution_table as distribution_table

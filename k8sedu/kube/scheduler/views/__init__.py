@@ -8,8 +8,7 @@
 - `beside_borg`: the same task in Borg and in kube-scheduler, side by side
 - `spread_chart`, `spread_table`: Pods per zone and node, and the skew
 - `imbalance_chart`, `imbalance_table`: two profiles side by side
-- `play`, `table`: a run in time, as a film and as a DataFrame; `queue_timeline`, `backoff_table`:
-  the queues in which each Pod waited
+- `table`: a run as a DataFrame
 """
 
 from typing import TYPE_CHECKING
@@ -30,13 +29,9 @@ if TYPE_CHECKING:
     from k8sedu.kube.scheduler.views.heat import heat_map as heat_map
     from k8sedu.kube.scheduler.views.heat import score_table as score_table
     from k8sedu.kube.scheduler.views.heat import verdict_table as verdict_table
-    from k8sedu.kube.scheduler.views.run import film as film
-    from k8sedu.kube.scheduler.views.run import play as play
     from k8sedu.kube.scheduler.views.run import table as table
     from k8sedu.kube.scheduler.views.spread import spread_chart as spread_chart
     from k8sedu.kube.scheduler.views.spread import spread_of as spread_of
     from k8sedu.kube.scheduler.views.spread import spread_table as spread_table
-    from k8sedu.kube.scheduler.views.waiting import backoff_table as backoff_table
-    from k8sedu.kube.scheduler.views.waiting import queue_timeline as queue_timeline
 
 attach(__name__)

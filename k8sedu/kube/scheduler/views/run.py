@@ -40,7 +40,6 @@ from k8sedu.stage.animation.excerpts import cut_film
 from k8sedu.stage.animation.story import Role
 from k8sedu.stage.layout.script_note import ScriptEvent
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.pod_steps import add_new_pods, is_stranding, merge_joins, put_commands_first
@@ -162,9 +161,6 @@ def film_of(shown: Sequence[Moment], **more: Any) -> Document:
         first = bisect_left(shown, more["start"], key=lambda moment: moment.step)
         settings["start"] = min(first, len(shown) - 1)
     return draw_film(shown, **settings)
-
-
-play = player_of(film, "play")
 
 
 def moments(trace: Trace, *, colour: Meaning = "priority") -> Iterator[Moment]:
@@ -465,4 +461,4 @@ def _node_of(detail: Frozen) -> str:
     return str(detail.get("node", detail.get("machine", "")))
 
 
-__all__ = ["SENTENCES", "film", "play", "table"]
+__all__ = ["SENTENCES", "film", "table"]

@@ -60,7 +60,6 @@ from k8sedu.stage.animation.document import (
 from k8sedu.stage.animation.story import Point, choose_steps
 from k8sedu.stage.scenes.forms import PAGE, PHONE, Form, Period, Staging
 from k8sedu.stage.signatures import animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
@@ -112,9 +111,6 @@ def film(
         source = source or scenario_text(trace)
         lecture = lecture_film(name, script.beats, setting, script.story) if is_shortened else None
         return replace(document, source=source, language=language, theme=theme, lecture=lecture)
-
-
-play = player_of(film, "play")
 
 
 @animation

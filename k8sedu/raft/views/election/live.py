@@ -38,7 +38,7 @@ class LiveFilm(NamedTuple):
     >>> from k8sedu import raft
     >>> run = raft.simulate(size=3, seed=7, duration_ms=2_000)
     >>> first = LiveFilm.of(run, "A lab")
-    >>> forked = raft.fork(run, run.at_ms(1_500), ["at 1600 crash n1"])
+    >>> forked = run.fork("at 1600 crash n1", at=1_500)
     >>> first.after(forked, 1_600_000).document.frames[0] is first.document.frames[0]
     True
     """

@@ -5,7 +5,8 @@ import pytest
 
 from k8sedu import etcd
 from k8sedu.etcd.sim.experiments import keep_alive_cost
-from k8sedu.etcd.views import countdowns, keep_alive_bars, lease_timeline
+from k8sedu.etcd.views import keep_alive_bars
+from k8sedu.etcd.views.lease.charts import countdowns, lease_timeline
 from k8sedu.trace import Trace
 
 

@@ -3,9 +3,9 @@ from support.picture_laws import said
 
 from k8sedu import etcd
 from k8sedu.etcd.sim.frames import STEPS
-from k8sedu.etcd.views import members_film
 from k8sedu.etcd.views.film import FILMS, ViewError
 from k8sedu.etcd.views.member.captions import SENTENCES
+from k8sedu.etcd.views.member.cluster_film import members_film
 from k8sedu.language import Words
 from k8sedu.raft.views.narration.captions import CAPTIONS
 from k8sedu.stage.scenes.scene import walk

@@ -7,8 +7,8 @@ from support.description_laws import check_hidden_words
 from support.picture_laws import broken, said, shown
 
 from k8sedu import Say, etcd
-from k8sedu.etcd.views import member_film, member_scene
-from k8sedu.etcd.views.member.film import MemberFilmError
+from k8sedu.etcd.views import member_scene
+from k8sedu.etcd.views.member.film import MemberFilmError, member_film
 from k8sedu.trace import Trace
 
 SALES = "at 0 timeout n1; at 0.2s c1: put sold 40; at 0.5s c1: put sold 41; at 1s c1: put sold 42"

@@ -8,7 +8,8 @@ import pytest
 from matplotlib.axes import Axes
 
 from k8sedu import etcd
-from k8sedu.etcd.views import points, received, term_revision_timeline, watch_lanes
+from k8sedu.etcd.views import points, received, term_revision_timeline
+from k8sedu.etcd.views.term_revision.timelines import watch_lanes
 from k8sedu.trace import Trace
 
 

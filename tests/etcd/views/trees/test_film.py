@@ -5,9 +5,9 @@ from support.picture_laws import said, shown
 
 from k8sedu import etcd
 from k8sedu.etcd.lab.store import SCENES
-from k8sedu.etcd.views import play, story_film
+from k8sedu.etcd.views import play
 from k8sedu.etcd.views.trees.captions import caption
-from k8sedu.etcd.views.trees.film import StoryError
+from k8sedu.etcd.views.trees.film import StoryError, story_film
 from k8sedu.trace import Trace
 
 COMMANDS = (*SCENES["compact"][1], *SCENES["txn"][1], "get /nodes/ prefix", "get /nothing")

@@ -16,7 +16,8 @@ from k8sedu.etcd import specimens
 from k8sedu.etcd.inspection.datadir import load
 from k8sedu.etcd.inspection.file_frames import database_frame
 from k8sedu.etcd.lab.store import KEYS, SCENES
-from k8sedu.etcd.views import story_film, two_trees
+from k8sedu.etcd.views import two_trees
+from k8sedu.etcd.views.trees.film import story_film
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.browser.drawing_order import merge_drawing_orders
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE

@@ -9,7 +9,8 @@ from support.user_scripts import examples
 
 from k8sedu.defaults import use_defaults
 from k8sedu.kube.kubelet.faults import CONTAINER, FAULTS
-from k8sedu.kube.kubelet.views import film, sentence
+from k8sedu.kube.kubelet.views import sentence
+from k8sedu.kube.kubelet.views.film import film
 from k8sedu.kube.lab.pod_questions import ask
 from k8sedu.language import Words
 from k8sedu.sim.kinds import Kind

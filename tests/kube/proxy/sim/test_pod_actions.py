@@ -10,7 +10,7 @@ from support.user_scripts import examples
 from k8sedu import service
 from k8sedu.defaults import use_defaults
 from k8sedu.kube.proxy.faults import FAULTS, LINES, POD
-from k8sedu.kube.proxy.views import film
+from k8sedu.kube.proxy.views.runs.film import film
 from k8sedu.kube.proxy.views.runs.lines import list_lines
 from k8sedu.kube.proxy.views.runs.routing import moments
 from k8sedu.language import Words

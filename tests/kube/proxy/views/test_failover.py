@@ -5,7 +5,8 @@ in the simulation.
 import pytest
 
 from k8sedu.kube.proxy import simulate, stale_windows
-from k8sedu.kube.proxy.views import WalkError, failover_table, failover_timeline
+from k8sedu.kube.proxy.views import WalkError
+from k8sedu.kube.proxy.views.failover import failover_table, failover_timeline
 from k8sedu.trace import Trace
 
 

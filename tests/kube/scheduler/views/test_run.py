@@ -13,8 +13,8 @@ from support.picture_laws import broken, said, shown
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
-from k8sedu.kube.scheduler.views import film, play, table
-from k8sedu.kube.scheduler.views.run import moments
+from k8sedu.kube.scheduler.views import table
+from k8sedu.kube.scheduler.views.run import film, moments
 from k8sedu.kube.scheduler.views.run_words import SENTENCES, caption
 from k8sedu.stage.animation.document import Document
 from k8sedu.trace import Frozen, Step, Trace
@@ -177,6 +177,6 @@ def test_it_draws_its_own_runs_only(trace: Trace, tmp_path: Path) -> None:
     """
     with pytest.raises(ScheduleError, match=r"expected a trace from kube\.scheduler\.simulate"):
         film(Trace("borg", 0, Frozen(), ()))
-    assert "调度器在工作" in play(trace, language="zh").save(tmp_path / "run.html").read_text(
+    assert "调度器在工作" in trace.play(language="zh").save(tmp_path / "run.html").read_text(
         encoding="utf-8"
     )

@@ -7,7 +7,7 @@ from support.manager_scripts import SCHEDULER_LINES, build_workload, simulate_sc
 
 from k8sedu import compare, limits, scheduler
 from k8sedu.kube.scheduler.builders import node, pod
-from k8sedu.kube.scheduler.views import film
+from k8sedu.kube.scheduler.views.run import film
 from k8sedu.kube.scheduler.views.run_board import RunBoards
 from k8sedu.stage.animation.long_runs import is_long
 

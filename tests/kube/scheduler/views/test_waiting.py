@@ -12,8 +12,7 @@ from support.needs import DRAWN_LANGUAGES
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
-from k8sedu.kube.scheduler.views import backoff_table, queue_timeline
-from k8sedu.kube.scheduler.views.waiting import QueueViewError, spans
+from k8sedu.kube.scheduler.views.waiting import QueueViewError, backoff_table, queue_timeline, spans
 from k8sedu.trace import Frozen, Trace
 
 

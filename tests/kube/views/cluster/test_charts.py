@@ -7,6 +7,7 @@ from support.workload_stories import build_workload, simulate_story
 
 from k8sedu import kube, raft
 from k8sedu.kube.api.examples import WEB
+from k8sedu.kube.views.cluster.charts import pod_timeline, rollout_timeline
 from k8sedu.kube.views.pod_spans import RunError, counts, spans
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.trace import Trace
@@ -68,14 +69,14 @@ def test_charts_say_what_is_there(rollout: Trace) -> None:
     """The chart has a lane for each Pod, a legend with the images, and text for the losses, in both
     languages and themes.
     """
-    lanes = kube.views.pod_timeline(rollout, language="en")
+    lanes = pod_timeline(rollout, language="en")
     assert len(lanes.get_yticks()) == len({span.key for span in spans(rollout)})
     looks: tuple[tuple[str, Theme, str], ...] = (
         ("en", "light", "at least"),
         ("zh", "dark", "最少"),
     )
     for language, theme, words in looks:
-        ax = kube.views.rollout_timeline(rollout, language=language, theme=theme)
+        ax = rollout_timeline(rollout, language=language, theme=theme)
         told = {text.get_text() for text in ax.texts}
         assert {"web:1", "web:2", words} <= told
         lost = rollout[-1].frame.services["default/web"].lost  # type: ignore[union-attr]  # the run has frames
@@ -86,12 +87,12 @@ def test_every_colour_has_a_name_and_no_label_is_cut(rollout: Trace) -> None:
     """A Pod without an owner has a line in the legend. The last fault is near the right edge."""
     manifest = f"{WEB}---\napiVersion: v1\nkind: Pod\nmetadata: {{name: mine}}\n"
     manifest += 'spec: {containers: [{name: mine, image: "web:1"}]}\n'
-    lanes = kube.views.pod_timeline(kube.simulate(manifest, duration_s=5), language="en")
+    lanes = pod_timeline(kube.simulate(manifest, duration_s=5), language="en")
     assert {"web:1", "no owner"} <= {text.get_text() for text in lanes.texts}
     stopped = "at 12s stop kube-controller-manager until 30s"
     change = "at 10s set image deployment/web web=web:2"
     run = kube.simulate(WEB, commands=[change], faults=[stopped], duration_s=40)
-    ax = kube.views.rollout_timeline(run, language="en")
+    ax = rollout_timeline(run, language="en")
     back = next(text for text in ax.texts if text.get_text() == "kube-controller-manager is back")
     figure = ax.get_figure(root=True)
     assert figure is not None
@@ -103,7 +104,7 @@ def test_an_evicted_pod_has_no_bar() -> None:
     """A word says where its lane ends."""
     hungry = ["at 0s image web:1 uses 2700Mi"]
     run = kube.simulate(WEB, nodes=1, faults=hungry, duration_s=30)
-    lanes = kube.views.pod_timeline(run, language="en")
+    lanes = pod_timeline(run, language="en")
     evicted = {pod for pod, state in run[-1].frame.pods.items() if state.phase == "Evicted"}  # type: ignore[union-attr]  # the run has frames
     assert evicted
     assert [text.get_text() for text in lanes.texts].count(" evicted") == len(evicted)
@@ -124,13 +125,13 @@ def test_what_cannot_be_drawn_is_refused_with_the_reason(rollout: Trace) -> None
     exists are rejected with the reason.
     """
     with pytest.raises(RunError, match="got a run of 'raft'"):
-        kube.views.pod_timeline(raft.simulate(size=3, duration_ms=10))
+        pod_timeline(raft.simulate(size=3, duration_ms=10))
     with pytest.raises(RunError, match="with frames"):
-        kube.views.rollout_timeline(kube.simulate(duration_s=1, frames=False))
+        rollout_timeline(kube.simulate(duration_s=1, frames=False))
     with pytest.raises(RunError, match="'shop', expected default/web"):
-        kube.views.rollout_timeline(rollout, deployment="shop")
+        rollout_timeline(rollout, deployment="shop")
     with pytest.raises(RunError, match="without a Deployment"):
-        kube.views.rollout_timeline(kube.simulate(duration_s=1))
+        rollout_timeline(kube.simulate(duration_s=1))
 
 
 def test_a_disk_without_an_attachment_has_a_bar() -> None:

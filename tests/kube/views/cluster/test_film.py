@@ -5,8 +5,8 @@ from support.legibility import unreadable
 from support.picture_laws import broken, said
 
 from k8sedu import kube
-from k8sedu.kube.views import explain, film, play
-from k8sedu.kube.views.cluster.film import FilmError, cluster_scene
+from k8sedu.kube.views import explain, play
+from k8sedu.kube.views.cluster.film import FilmError, cluster_scene, film
 from k8sedu.kube.views.cluster.picture.moments import list_moments
 from k8sedu.stage.animation.lecture import MAX_LECTURE_STEPS
 from k8sedu.stage.scenes.shapes import Group

@@ -5,6 +5,7 @@ from support.picture_laws import broken, said
 
 from k8sedu import kube
 from k8sedu.kube.api.examples import WEB
+from k8sedu.kube.views.cluster.film import film as kube_film
 from k8sedu.kube.views.cluster.traffic import classify_traffic_report, traffic
 from k8sedu.kube.views.scaling_run import scaling_run
 from k8sedu.trace import Frozen, Step, Trace
@@ -78,7 +79,7 @@ def test_the_film_has_the_numbers_of_the_table() -> None:
     run = kube.simulate(WEB, nodes=1, faults=scenario, duration_s=60)
     last = run.where("traffic")[-1].detail
     assert last.lost > 100_000
-    film = kube.views.film(run)
+    film = kube_film(run)
     count = said(film.frames[-1])["service/default/web/requests"]
     assert count.startswith(f"{last.answered:,} answered, {last.lost:,} lost")
     assert not broken(film, most=3, lines=2)

@@ -7,7 +7,7 @@ from support.legibility import Eye, letters
 from support.picture_laws import said, shown
 
 from k8sedu import raft
-from k8sedu.raft.views import film
+from k8sedu.raft.views.election.film import film
 from k8sedu.sim.network import Network
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.stage.widgets.explore import Event

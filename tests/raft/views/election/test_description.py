@@ -10,6 +10,7 @@ from support.picture_laws import said
 from support.sentence_laws import read_rows
 
 from k8sedu import raft
+from k8sedu.raft.views.election.film import film as raft_film
 from k8sedu.stage.plots.alternative_text import read_description
 from k8sedu.stage.plots.ordinary_axes import title_of
 from k8sedu.stage.scenes.descriptions import join_rows
@@ -39,14 +40,14 @@ def test_hidden_parts_are_not_described(run):
 
 def test_the_timeline_does_not_tell_the_future(run):
     """All frames share the lanes, of which the playhead has uncovered only a part."""
-    for frame in raft.views.film(run).frames:
+    for frame in raft_film(run).frames:
         text = join_rows(frame.scene.description).en
         assert ("partition" in text) == (frame.time_us >= 170_000)
 
 
 def test_a_headline_has_the_whole_value(run):
     """The box in the log is too small for it."""
-    assert raft.views.film(run).frames[-1].scene.title.en == "n1 commits max_connections=2"
+    assert raft_film(run).frames[-1].scene.title.en == "n1 commits max_connections=2"
 
 
 @pytest.mark.parametrize(
@@ -69,7 +70,7 @@ def test_a_title_names_no_hidden_lane(run):
     """This holds for a chart of some servers, and for a group too large for all lanes."""
     assert "n1" not in title_of(run.plot(only="n2 n3"))
     crowd = raft.simulate("at 0 timeout n12; at 60 crash n13", size=13, duration="1.6s")
-    last = raft.views.film(crowd).frames[-1]
+    last = raft_film(crowd).frames[-1]
     assert "n13" in last.scene.title.en
     assert "switch/n13/name" in said(last)
     assert read_rows(last.scene)["5 other servers"] == ["follower"]
@@ -77,7 +78,7 @@ def test_a_title_names_no_hidden_lane(run):
 
 def test_the_timeline_follows_the_parts_and_the_clock(run):
     """Each event has a row, which goes with its part."""
-    film = raft.views.film(run)
+    film = raft_film(run)
     words = {
         "votes": r"[Vv]ote[sd] for",
         "terms": r"term \d begins|, term \d",
@@ -93,7 +94,7 @@ def test_faults_are_named_in_words():
     """Message loss is described while it lasts, and each chart explains a brief crash."""
     script = "at 10 loss 0.2 until 250; at 20 clock_drift n2 100000; at 30 crash n3 until 32"
     run = raft.simulate(script, size=3, duration="300ms")
-    for frame in raft.views.film(run).frames:
+    for frame in raft_film(run).frames:
         is_lossy = read_rows(frame.scene).get("Message delivery") == ["20% are lost"]
         assert is_lossy == (10_000 <= frame.time_us < 250_000)
     for view in ("messages", "commits"):
@@ -109,6 +110,6 @@ def test_the_refusals_of_an_outdated_candidate_are_described():
         at 0 block n1 to n3; at 0 block n2 to n1
         at 0 timeout n1; at 20 timeout n1; at 40 timeout n1; at 50 timeout n3
     """
-    frames = raft.views.film(raft.simulate(script, size=3, duration="70ms")).frames
+    frames = raft_film(raft.simulate(script, size=3, duration="70ms")).frames
     elections = [read_rows(frame.scene).get("Current election") for frame in frames]
     assert ["last called by n3", "refused by n1 and n2"] in elections

@@ -8,7 +8,7 @@ import pytest
 from k8sedu.language import Words
 from k8sedu.raft.sim import run_scenario, simulate
 from k8sedu.raft.views.election.events import events
-from k8sedu.raft.views.election.film import film, play
+from k8sedu.raft.views.election.film import film
 from k8sedu.raft.views.election.scene import FramesError
 from k8sedu.sim.scenario import parse
 from k8sedu.trace import Trace
@@ -47,7 +47,7 @@ def test_a_film_of_200_steps_is_small(story: Trace) -> None:
     the player and all three forms. The still for readers without scripts adds at most 30 kB.
     """
     assert len(story) >= 200
-    page, still = play(story).to_html().split('<div class="k8sedu-still">')
+    page, still = story.play().to_html().split('<div class="k8sedu-still">')
     assert len(page.encode()) <= 250_000
     assert len(still.encode()) <= 30_000
 
@@ -129,7 +129,7 @@ def test_the_source_gives_the_same_run_again(story: Trace) -> None:
 def test_a_saved_trace_plays_like_the_run(story: Trace, tmp_path: Path) -> None:
     """A saved and loaded trace gives the same film, byte by byte."""
     story.save(tmp_path / "run.jsonl")
-    assert play(Trace.load(tmp_path / "run.jsonl")).to_html() == play(story).to_html()
+    assert Trace.load(tmp_path / "run.jsonl").play().to_html() == story.play().to_html()
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import pytest
 from support.picture_laws import broken, said, shown
 
 from k8sedu import raft
-from k8sedu.raft.views import film
+from k8sedu.raft.views.election.film import film
 from k8sedu.stage import Document, Frame
 
 ENDINGS = {

@@ -7,8 +7,8 @@ from support.legibility import Eye, letters
 from support.picture_laws import said, shown
 
 from k8sedu import raft
-from k8sedu.raft.views import film
 from k8sedu.raft.views.election.arrangement import interpolate_point
+from k8sedu.raft.views.election.film import film
 from k8sedu.raft.views.election.partitions import cut_off, majority_of, sides_of
 
 

@@ -9,6 +9,7 @@ from support.run_laws import check_total, slides_of
 
 from k8sedu import raft
 from k8sedu.cli.play import command
+from k8sedu.raft.views.election.film import film as raft_film
 
 FIGURE_8 = Path(raft.__file__).parent / "scenarios" / "figure-8.scenario"
 
@@ -30,14 +31,14 @@ FIGURE_8 = Path(raft.__file__).parent / "scenarios" / "figure-8.scenario"
 def test_a_line_is_shown_with_its_result(lines: str, answer: str) -> None:
     """That includes a line that leaves no step in the trace."""
     script = ["at 0 timeout n1", *(f"at 50 {line}" for line in lines.split(", "))]
-    film = raft.views.film(raft.simulate(script, size=3, duration="330ms"))
+    film = raft_film(raft.simulate(script, size=3, duration="330ms"))
     assert answer in " ".join(text for _, text in slides_of(film))
 
 
 def test_a_lost_quorum_is_not_called_a_split_vote() -> None:
     """The futile elections are counted, and no form blames the rivals."""
     run = raft.simulate("at 0 timeout n1; at 500 crash n1 n2 n3", seed=1, duration="2s")
-    film = raft.views.film(run)
+    film = raft_film(run)
     check_total(film, "n[45] asks for votes", len(run.where("become_candidate")) - 1)
     assert not any(
         "split" in str(said(frame)) for frame in (*film.frames[::3], *film.lecture.frames)
@@ -46,7 +47,7 @@ def test_a_lost_quorum_is_not_called_a_split_vote() -> None:
 
 def test_a_split_vote_shows_its_candidates() -> None:
     """None of them has stepped down yet, or carries a cross."""
-    film = raft.views.film(raft.simulate("at 1 align_timers", seed=1, duration="200ms"))
+    film = raft_film(raft.simulate("at 1 align_timers", seed=1, duration="200ms"))
     split = next(frame for frame in film.lecture.frames if "Split" in frame.scene.caption.en)
     assert list(said(split).values()).count("candidate") == 5
     assert not any(own.startswith("ballot/") for own in shown(split))
@@ -54,7 +55,7 @@ def test_a_split_vote_shows_its_candidates() -> None:
 
 def test_figure_8_has_all_its_stages() -> None:
     """x=2 reaches a majority, and is overwritten all the same."""
-    film = raft.views.film(raft.run_scenario(FIGURE_8))
+    film = raft_film(raft.run_scenario(FIGURE_8))
     check_total(film, r"^n\d leads term", 5)
     captions = [text for _, text in slides_of(film)]
     assert "A majority has x=2, but that does not commit it: its term is old." in captions

@@ -13,9 +13,10 @@ from support.picture_laws import broken, said, shown
 from k8sedu import raft
 from k8sedu.raft.counterexamples.schedule_trace import record_schedule
 from k8sedu.raft.faults import FAULTS
-from k8sedu.raft.views import election_scene, film
+from k8sedu.raft.views import election_scene
 from k8sedu.raft.views.election.arrangement import interpolate_point
 from k8sedu.raft.views.election.events import events
+from k8sedu.raft.views.election.film import film
 from k8sedu.raft.views.election.scene import FramesError
 from k8sedu.sim.network import Network
 from k8sedu.stage.animation.document import Frame

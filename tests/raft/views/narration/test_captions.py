@@ -10,8 +10,8 @@ from k8sedu.raft.drivers.group import CONFIG, Group
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.parameters import Clients
 from k8sedu.raft.sim import simulate
-from k8sedu.raft.views import film
 from k8sedu.raft.views.election.events import events
+from k8sedu.raft.views.election.film import film
 from k8sedu.raft.views.moment import Past
 from k8sedu.raft.views.narration.captions import CAPTIONS, caption, telling
 from k8sedu.sim import faults as make

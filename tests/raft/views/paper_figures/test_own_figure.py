@@ -5,7 +5,8 @@ from support import raft_states
 from support.legibility import Eye, faults
 
 from k8sedu import raft
-from k8sedu.raft.views import film, situation_figure
+from k8sedu.raft.views import situation_figure
+from k8sedu.raft.views.election.film import film
 
 SHEETS = [
     raft_states.FIGURE_7,

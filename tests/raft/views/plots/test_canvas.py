@@ -6,6 +6,7 @@ from hypothesis import strategies as st
 
 from k8sedu import raft
 from k8sedu.raft.views.plots.canvas import StretchError, spread
+from k8sedu.raft.views.plots.charts import term_timeline
 
 
 @given(st.lists(st.floats(-100, 100), max_size=12), st.floats(0.1, 10))
@@ -32,4 +33,4 @@ def test_a_stretch_outside_the_run_is_refused(start_ms: float, end_ms: float | N
     with pytest.raises(
         StretchError, match="expected a start before the end, both from 0 to 300 ms"
     ):
-        raft.views.term_timeline(trace, start_ms=start_ms, end_ms=end_ms)
+        term_timeline(trace, start_ms=start_ms, end_ms=end_ms)

@@ -36,7 +36,6 @@ from k8sedu.stage.animation.excerpts import cut_film
 from k8sedu.stage.animation.story import Point
 from k8sedu.stage.scenes.forms import PAGE, PHONE, Form, Staging
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, animation
-from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.frozen import short
 from k8sedu.trace.view_options import takes
@@ -146,9 +145,6 @@ def is_routine(step: Step) -> bool:
     if step.kind == REPORT:
         return not read_reports(step)[0].failures
     return step.kind == "request" and not _is_lost(step) and step.detail.tries == 1
-
-
-play = player_of(film, "play")
 
 
 def map_addresses_to_pods(trace: Trace) -> dict[str, str]:

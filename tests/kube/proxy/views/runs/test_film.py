@@ -11,7 +11,8 @@ from support.connection_counts import undrawn_counts
 from support.picture_laws import broken, said, shown
 
 from k8sedu.kube.proxy import MODES, compare_modes, simulate
-from k8sedu.kube.proxy.views import WalkError, film, play, table
+from k8sedu.kube.proxy.views import WalkError, table
+from k8sedu.kube.proxy.views.runs.film import film
 from k8sedu.kube.proxy.views.runs.routing import moments
 from k8sedu.stage.animation.document import Frame
 from k8sedu.stage.scenes.motion import number_at, text_at
@@ -244,7 +245,7 @@ def test_a_table_has_a_row_per_step(traces: dict[str, Trace]) -> None:
 def test_a_run_without_frames_is_refused() -> None:
     """Without frames, there is nothing to draw."""
     with pytest.raises(WalkError, match="with frames"):
-        play(simulate((), duration_ms=10, frames=False))
+        simulate((), duration_ms=10, frames=False).play()
 
 
 def test_a_series_of_losses_has_one_mark() -> None:

@@ -10,6 +10,7 @@ from support.picture_laws import broken, said, shown
 from k8sedu import Say, scheduler
 from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.scheduler.builders import HOSTNAME, ZONE, budget, node, pod
+from k8sedu.kube.scheduler.views.run import film as scheduler_film
 from k8sedu.kube.scheduler.views.run import moments
 from k8sedu.stage.layout.sentence_room import fits_headline
 from k8sedu.stage.plots.alternative_text import read_description
@@ -48,7 +49,7 @@ def make_cluster(rng, size):
 
 
 def read_ending(*script, **settings):
-    return said(scheduler.views.film(scheduler.simulate(*script, **settings)).frames[-1])
+    return said(scheduler_film(scheduler.simulate(*script, **settings)).frames[-1])
 
 
 def check_pods(frame, more) -> None:
@@ -75,7 +76,7 @@ def test_the_nodes_show_the_present(size) -> None:
     new = [pod(f"new-{n}", labels=WEB, topologySpreadConstraints=spread()) for n in range(2)]
     script = f"at 1s drain {pods[0].spec.node_name}"
     run = scheduler.simulate(script, objects=[*nodes, *pods, *new], duration="4s")
-    film = scheduler.views.film(run)
+    film = scheduler_film(run)
     mask = Mask(film.parts, film.parts.choose(show="nodes"))
     for moment, frame in zip(moments(run), film.frames, strict=True):
         if moment.kind != "order":  # a command is shown before its effects, but recorded after them
@@ -185,7 +186,7 @@ def test_the_chart_groups_and_colors_pods_by_owner() -> None:
 
 
 def draw_ending(*script, **settings):
-    return scheduler.views.film(scheduler.simulate(*script, duration="9s", **settings)).frames[-1]
+    return scheduler_film(scheduler.simulate(*script, duration="9s", **settings)).frames[-1]
 
 
 def make_workload(kind, **spec):
@@ -280,7 +281,7 @@ def test_a_node_that_joins_is_not_called_unreachable() -> None:
         objects=[node("a"), pod("web")], arrivals=[("1s", node("b"))], duration="3s"
     )
     assert not run.where("machine_down")
-    titles = [frame.scene.title.en for frame in scheduler.views.film(run).frames]
+    titles = [frame.scene.title.en for frame in scheduler_film(run).frames]
     labels = [text.get_text() for text in run.plot().texts]
     for texts in (titles, labels, list(scheduler.views.table(run).says)):
         assert "b joins" in str(texts)
@@ -312,7 +313,7 @@ def test_every_reason_for_waiting_is_given() -> None:
     objects = [node("a", pods=1), node("b", cpu="1"), node("c", memory="1Gi")]
     objects += [node("d", taints=["nvidia.com/gpu=yes:NoSchedule"]), pod("old", node="a")]
     run = scheduler.simulate(objects=[*objects, pod("new", cpu="2", memory="2Gi")], duration="2s")
-    film = scheduler.views.film(run)
+    film = scheduler_film(run)
     assert said(film.frames[-1])["node/a/verdict"] == "too many Pods: 1 of 1"
     assert said(film.frames[-1])["node/d/verdict"] == "taint nvidia.com/gpu is not tolerated"
     assert film.frames[-1].scene.caption.en.count("(1×)") == 4
@@ -344,6 +345,6 @@ def test_a_title_with_three_long_names_has_one_line() -> None:
     name = "ip-10-0-12-34.ec2.internal"
     objects = [node(name), pod("order-service-3", cpu="3", node=name)]
     objects.append(pod(f"datadog-agent-{name}", cpu="3", priority=9))
-    film = scheduler.views.film(scheduler.simulate(objects=objects, duration="1s"))
+    film = scheduler_film(scheduler.simulate(objects=objects, duration="1s"))
     (title,) = (frame.scene.title for frame in film.frames if frame.kind == "nominate")
     assert fits_headline(title)
