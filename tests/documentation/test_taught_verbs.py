@@ -35,6 +35,7 @@ WITHOUT_A_VERB = {
 NOT_FOR_RUNS = {
     "k8sedu.etcd.views.play",
     "k8sedu.etcd.views.term_revision_timeline",
+    "k8sedu.kube.kubelet.views.play",
     "k8sedu.kube.views.play",
     "k8sedu.kube.views.scaling_timeline",
     "k8sedu.protocol.play",

@@ -14,6 +14,7 @@ from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.forms import PAGE
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.signatures import PageTheme, animation
+from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.view_options import takes
 
@@ -49,6 +50,9 @@ def film(
     start_us = round(1e6 * start_s if start_ms is None else 1e3 * start_ms)
     moments = cut_moments(history, start_us, None if end_ms is None else round(1e3 * end_ms))
     return Filming(history, moments).make_film(Wishes(pod=pod), language=language, theme=theme)
+
+
+play = player_of(film, "play")
 
 
 def node_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:

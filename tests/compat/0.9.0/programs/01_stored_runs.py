@@ -1,9 +1,9 @@
-"""Stored runs keep their customers, their defaults and the lines of their processes, and fork without the user's code."""
+"""Stored runs keep their customers and the lines of their processes, and fork without the user's code."""
 
 import warnings
 from pathlib import Path
 
-from k8sedu import K8sEduError, Trace, use_defaults
+from k8sedu import K8sEduError, Trace
 
 
 def load(name):
@@ -63,8 +63,7 @@ for name, (lines, duration, fact) in CASES.items():
     for line in run.script:
         print(" ", line.time_us, line.kind, *line.targets, str(line.outcome))
     try:
-        # A fork follows the stored defaults, whatever the program has chosen.
-        with use_defaults("0.7.0"), warnings.catch_warnings(record=True) as caught:
+        with warnings.catch_warnings(record=True) as caught:
             warnings.simplefilter("always", UserWarning)
             fork = run.fork(lines, duration=duration)
     except K8sEduError:

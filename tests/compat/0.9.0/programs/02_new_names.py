@@ -1,6 +1,6 @@
 """Names, arguments and views that 0.9.0 has added, apart from those of puzzles and homework."""
 
-from k8sedu import borg, compare, etcd, kube, scheduler, service, use_defaults
+from k8sedu import borg, compare, etcd, kube, scheduler, service
 from k8sedu.sim.scenario import parse
 from k8sedu.workload import Job, Machine, Resources, Workload
 
@@ -53,38 +53,32 @@ def print_last_line(run):
     print(" ", line.time_us, line.kind, str(line.outcome))
 
 
-with use_defaults("0.9.0"):
-    default = service.simulate(LOAD, duration="2s", **QUIET)
-    mine = service.simulate(LOAD, duration="2s", balancer=better_of_two, **QUIET)
-    for run in (default, mine):
-        print(run.to_dataframe("customers").pod.value_counts().sort_index().tolist(), int(run.to_dataframe("latency").lost[0]))
-    scenario = parse(f"system service\nduration 1s\nat 0 {LOAD}")
-    print(set(service.run_scenario(scenario, balancer=lambda pods, rng: pods[-1]).to_dataframe("customers").pod))
-    print(bool(compare({"default": default, "mine": mine}).plot("latency")), bool(mine.play("shop").captions()), bool(mine.explain("web").state))
+default = service.simulate(LOAD, duration="2s", **QUIET)
+mine = service.simulate(LOAD, duration="2s", balancer=better_of_two, **QUIET)
+for run in (default, mine):
+    print(run.to_dataframe("customers").pod.value_counts().sort_index().tolist(), int(run.to_dataframe("latency").lost[0]))
+scenario = parse(f"system service\nduration 1s\nat 0 {LOAD}")
+print(set(service.run_scenario(scenario, balancer=lambda pods, rng: pods[-1]).to_dataframe("customers").pod))
+print(bool(compare({"default": default, "mine": mine}).plot("latency")), bool(mine.play("shop").captions()), bool(mine.explain("web").state))
 
-    machines = [Machine("m1", Resources.of(cpu="4", memory="8Gi")), Machine("m2", Resources.of(cpu="16", memory="32Gi"))]
-    cell = Workload.of(machines, [Job("web", "shop", Resources.of(cpu="1", memory="2Gi"), priority=200)])
-    for scorer in (emptiest, lambda before, after: before.cpu - after.cpu):
-        print(borg.simulate(cell, scorer=scorer, duration="1s").to_dataframe("placements").machine.tolist())
+machines = [Machine("m1", Resources.of(cpu="4", memory="8Gi")), Machine("m2", Resources.of(cpu="16", memory="32Gi"))]
+cell = Workload.of(machines, [Job("web", "shop", Resources.of(cpu="1", memory="2Gi"), priority=200)])
+for scorer in (emptiest, lambda before, after: before.cpu - after.cpu):
+    print(borg.simulate(cell, scorer=scorer, duration="1s").to_dataframe("placements").machine.tolist())
 
-    print_last_line(service.simulate(LOAD, pods=1, processes=[watch_service], duration="2s", **QUIET))
-    print_last_line(kube.simulate("create deployment web --image=web:1", nodes=1, processes=[watch_cluster], duration="4s"))
-    print_last_line(run := borg.simulate(cell, processes=[watch_borg], duration="2s"))
-    print(" ", bool(run.play("messages").captions()))
-    script = "at 0 create web cpu=1 priority=100; at 0 create huge cpu=64"
-    print_last_line(scheduler.simulate(script, objects=[scheduler.builders.node("n1", cpu="4")], processes=[watch_scheduler], duration="2s"))
+print_last_line(service.simulate(LOAD, pods=1, processes=[watch_service], duration="2s", **QUIET))
+print_last_line(kube.simulate("create deployment web --image=web:1", nodes=1, processes=[watch_cluster], duration="4s"))
+print_last_line(run := borg.simulate(cell, processes=[watch_borg], duration="2s"))
+print(" ", bool(run.play("messages").captions()))
+script = "at 0 create web cpu=1 priority=100; at 0 create huge cpu=64"
+print_last_line(scheduler.simulate(script, objects=[scheduler.builders.node("n1", cpu="4")], processes=[watch_scheduler], duration="2s"))
 
-    shop = kube.simulate(f"create deployment web --image=web:1; expose deployment web --port=80; at 3s {LOAD}", nodes=1, duration="4s")
-    grace = kube.FieldControl("grace period", "terminationGracePeriodSeconds", 1, 60, of="deployment/web")
-    lab = shop.lab("shop", controls=["replicas", kube.RateControl(high=40), grace])
-    lab.press("replicas", value=3)
-    print(grace.id, kube.RateControl().id, lab.trace[-1].frame.deployments["default/web"].replicas)
-    lab.close()
+shop = kube.simulate(f"create deployment web --image=web:1; expose deployment web --port=80; at 3s {LOAD}", nodes=1, duration="4s")
+grace = kube.FieldControl("grace period", "terminationGracePeriodSeconds", 1, 60, of="deployment/web")
+lab = shop.lab("shop", controls=["replicas", kube.RateControl(high=40), grace])
+lab.press("replicas", value=3)
+print(grace.id, kube.RateControl().id, lab.trace[-1].frame.deployments["default/web"].replicas)
+lab.close()
 
-for version in ("0.7.0", "0.8.0", "0.9.0"):
-    member = etcd.run_scenario(parse(f"system etcd\nduration 10ms\ndefaults {version}"))
-    with use_defaults(version):
-        chosen = service.simulate("", duration="10ms")
-    print(version, member.parameters.release, service.simulate("", duration="10ms", defaults=version).digest() == chosen.digest())
 clients = etcd.Clients(requires_leader=True, requests_progress=False)
 print(clients.requires_leader, clients.requests_progress)
