@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from compat.stored import HERE, Answers, name_of, stored
 from k8sedu import Trace, kube, raft
 from k8sedu.cli import main
-from k8sedu.kube.practice import progress
+from k8sedu.course.practice import progress
 
 SHELF = "{apiVersion: example.com/v1, kind: Shelf, metadata: {name: poems}, spec: {books: 2}}"
 USE_SHELF = """
