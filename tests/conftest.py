@@ -29,7 +29,6 @@ from timing.durations import Stopwatch
 
 # If pytest loaded this package itself, for its doctests, it would lack its older names.
 import k8sedu.kube  # noqa: F401 (see above)
-from k8sedu.defaults import CURRENT, use_defaults
 from k8sedu.host.gc_pauses import free_memory, resident_bytes
 from k8sedu.own_releases import set_defaults
 
@@ -151,13 +150,6 @@ def _own_settings(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("K8SEDU_HOME", str(tmp_path_factory.mktemp("home")))
         patch.setenv("K8SEDU_PROGRESS", "off")
-        yield
-
-
-@pytest.fixture(autouse=True)
-def _current_defaults() -> Iterator[None]:
-    """Undo the `set_defaults` of a lesson or an assignment."""
-    with use_defaults(CURRENT.version):
         yield
 
 

@@ -11,9 +11,9 @@ Read in this order:
 4. `agenda`: scheduled calls on SimPy; `processes`: users' own SimPy processes; `policies`:
    their plain functions
 5. `recorder`: how a run becomes a `Trace`; `script_runner`, `outcomes`, `awaited_steps`: how it
-   records what each line did; `reconstruction`: the same for older files
+   records what each line did; `reconstruction`: the same for a run without that record
 6. `scenario`: an experiment as a text file that tests, notebooks and slides share; `reruns`: repeat
-   a run, or fork it with a different future
+   a run, or fork it with a different future; `pins`: the settings in stored files that both ignore
 7. `checkpoints` and `saved_state`: how a fork resumes in the middle of a run
 
 Nothing in this package depends on a particular system: the network treats all nodes alike.

@@ -20,32 +20,63 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from compat.stored import Answers, name_of, stored
-from k8sedu import etcd, use_defaults
+from compat.stored import HERE, RELEASES, Answers, name_of, stored
+from k8sedu import K8sEduError, etcd
 from k8sedu.cli import main
 from k8sedu.course import managers
 from k8sedu.kube.apiserver.handling.requests import Place
 from k8sedu.kube.sim.serving.etcd_persistence import PersistentStore
 from k8sedu.kube.sim.serving.served import ServedCluster
 from k8sedu.kube.sim.settings import Settings
+from k8sedu.sim.pins import PINS
 from k8sedu.trace import Trace
+from k8sedu.trace.verbs import VerbError, verbs_of
 from k8sedu.workload import readers
 
 MARKS = {
-    "0.6.0/scenarios/scheduler.scenario": pytest.mark.filterwarnings(
-        "ignore:the objects include no Node"
-    ),
     "0.9.0/programs/12_graded_labs.py": pytest.mark.needs("sandbox"),
     "0.9.0/programs/13_refused_files.py": pytest.mark.needs("sandbox"),
     "0.9.0/programs/14_shipped_labs.py": pytest.mark.needs("sandbox"),
 }
 """A stored file → what its tests need."""
+RERUN = ".*; fork it before that step, or call .*rerun"
+AGAIN = ".*; simulate it again, and fork the new run"
+REFUSALS = {
+    "0.1.0/traces/etcd.jsonl": f"step 2 {RERUN}",
+    "0.1.0/traces/kube-proxy.jsonl": f"step 40 {RERUN}",
+    "0.1.0/traces/kube-scheduler.jsonl": f"its inputs{AGAIN}",
+    "0.1.0/traces/raft-violation.jsonl": "a search",
+    "0.2.0/traces/kube-served.jsonl": f"step 1 {AGAIN}",
+    "0.3.0/traces/kube-autoscale.jsonl": f"its inputs{AGAIN}",
+    "0.3.0/traces/kube-controller-violation.jsonl": f"step 2 {AGAIN}",
+    "0.3.0/traces/kube-own-controller.jsonl": f"step 2 {AGAIN}",
+    "0.3.0/traces/raft-written.jsonl": "a search",
+    "0.6.0/traces/etcd-outage.jsonl.gz": f"step 115 {RERUN}",
+    "0.6.0/traces/scheduler-drain.jsonl.gz": f"step 23 {AGAIN}",
+    "0.9.0/traces/own-balancer.jsonl.gz": "pass that function to service.simulate again",
+    "0.9.0/traces/own-scorer.jsonl.gz": "pass that function to borg.simulate again",
+}
+"""A saved run that cannot be forked → what its refusal says."""
 
 
 def each(pattern: str) -> pytest.MarkDecorator:
     """Run a test once for each stored file, whose name is in the test's ID."""
     cases = [pytest.param(file, marks=MARKS.get(name_of(file), ())) for file in stored(pattern)]
     return pytest.mark.parametrize("file", cases, ids=name_of)
+
+
+def list_saved_runs() -> list[Any]:
+    """Return all saved runs. Those of earlier releases that fork are left to the night."""
+    return [
+        pytest.param(
+            file,
+            id=name_of(file),
+            marks=()
+            if file.is_relative_to(RELEASES[-1]) or name_of(file) in REFUSALS
+            else pytest.mark.nightly,
+        )
+        for file in stored("traces/*")
+    ]
 
 
 @each("traces/*")
@@ -56,21 +87,53 @@ def test_a_saved_run_plays(file: Path, answers: Answers) -> None:
     answers.compare(file, played(file))
 
 
-@each("traces/etcd-outage*")
-def test_a_run_with_uncorrected_requests_forks(file: Path) -> None:
-    """The fork keeps the stored past, although etcd's requests are simulated differently now."""
+@pytest.mark.filterwarnings("ignore::k8sedu.sim.settings.SettingWarning")
+@pytest.mark.parametrize("file", list_saved_runs())
+def test_a_saved_run_forks_or_says_what_to_do(file: Path) -> None:
+    """A fork has every stored step. Only the runs in `REFUSALS` refuse."""
     run = Trace.load(file)
-    fork = run.fork("at 9s restart n1")
-    assert fork.parameters.legacy_requests
-    assert run.fork_point(fork) == run[-1].index
-    assert "legacy_requests" not in run.fork(at="900ms").parameters
+    if sentence := REFUSALS.get(name_of(file)):
+        with pytest.raises(K8sEduError, match=sentence):
+            run.fork()
+    elif verbs_of(run.system).fork:
+        fork = run.fork()
+        assert list_events(fork) == list_events(run)
+        assert not set(PINS) & fork.parameters.keys()
+    else:
+        with pytest.raises(VerbError):
+            run.fork()
+
+
+def list_events(run: Trace) -> list[tuple[int, str, str]]:
+    """Return the steps without their details, to which a release may add."""
+    return [(step.time_us, step.kind, step.actor) for step in run]
+
+
+@each("traces/etcd-outage*")
+def test_a_changed_run_forks_before_the_change(file: Path) -> None:
+    """This is what its refusal advises."""
+    run = Trace.load(file)
+    assert run.fork_point(run.fork(at="900ms")) > run.at_ms(899).index
+
+
+@pytest.mark.parametrize(
+    ("name", "is_on"),
+    [
+        ("0.7.0/traces/etcd-clients", True),
+        ("0.8.0/traces/etcd", True),
+        ("0.9.0/traces/defaults-etcd", False),
+    ],
+)
+def test_a_fork_keeps_the_watch_options_that_a_run_lacks(name: str, is_on: bool) -> None:
+    """Before they became options, both were always on."""
+    clients = Trace.load(HERE / f"{name}.jsonl.gz").fork().parameters.clients
+    assert (clients.requires_leader, clients.requests_progress) == (is_on, is_on)
 
 
 @each("scenarios/*.scenario")
 def test_a_scenario_runs(file: Path, answers: Answers) -> None:
-    """`k8sedu play` runs a scenario. With the defaults of its release, the steps are the same."""
-    with use_defaults(name_of(file).partition("/")[0]):
-        answers.compare(file, played(file))
+    """`k8sedu play` runs a scenario on today's model."""
+    answers.compare(file, played(file))
 
 
 def played(file: Path) -> list[Any]:
@@ -148,9 +211,9 @@ def test_a_served_cluster_keeps_the_files_on_its_volumes(file: Path, answers: An
 
 @each("etcd-data/*/member/release.json")
 def test_a_served_member_keeps_its_release(file: Path, answers: Answers) -> None:
-    """A folder names the release of etcd that wrote it, which outlasts another default."""
+    """A folder names the release of etcd that wrote it."""
     folder = Path(shutil.copytree(file.parents[1], "data"))
-    with use_defaults("0.7.0"), etcd.serve(folder=folder) as gateway:
+    with etcd.serve(folder=folder) as gateway:
         answers.compare(file, ask(gateway.url, "maintenance/status", {})["version"])
 
 
@@ -172,9 +235,8 @@ def test_the_films_of_an_exported_page_can_be_read(file: Path, answers: Answers)
 
 
 @each("programs/*.py")
-def test_a_program_prints_what_it_printed(file: Path, answers: Answers, monkeypatch) -> None:
+def test_a_program_prints_what_it_printed(file: Path, answers: Answers) -> None:
     """An instructor's own program runs and prints the same lines."""
-    monkeypatch.setattr("k8sedu.defaults._chosen", None)  # as in a new process
     printed = io.StringIO()
     with contextlib.redirect_stdout(printed):
         runpy.run_path(str(file), run_name="__main__")

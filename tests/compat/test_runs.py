@@ -9,7 +9,6 @@ from typing import Any
 import pytest
 
 from k8sedu import borg, etcd, raft
-from k8sedu.defaults import use_defaults
 
 RAFT_FAULTS = """
 at 5ms timeout n1; at 100 crash n3 until 400; at 300 snapshot n1; at 350 clock_drift n2 50000
@@ -40,18 +39,16 @@ def test_a_raft_run_keeps_its_digest(settings: dict[str, Any], digest: str) -> N
 
 
 @pytest.mark.parametrize(
-    ("version", "settings", "digest"),
+    ("settings", "digest"),
     [
-        ("0.8.0", {}, "a2d68229297e"),
-        ("0.7.0", {}, "5ee57fbb560d"),
-        ("0.7.0", {"disk_ms": (1, 9), "snapshot_count": 5, "release": "3.5.16"}, "5baed55d43f3"),
+        ({}, "993cdf883622"),
+        ({"disk_ms": (1, 9), "snapshot_count": 5, "release": "3.5.16"}, "ee14bce2820a"),
     ],
 )
-def test_an_etcd_run_keeps_its_digest(version: str, settings: dict[str, Any], digest: str) -> None:
+def test_an_etcd_run_keeps_its_digest(settings: dict[str, Any], digest: str) -> None:
     """It has a client of each kind."""
     clients = etcd.Clients(writers=1, watchers=1, keepers=1, counters=1)
-    with use_defaults(version):
-        run = etcd.simulate(ETCD_FAULTS, duration="12s", clients=clients, **NOISE, **settings)
+    run = etcd.simulate(ETCD_FAULTS, duration="12s", clients=clients, **NOISE, **settings)
     assert run.digest()[:12] == digest
 
 

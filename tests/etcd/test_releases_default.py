@@ -5,7 +5,6 @@ from pathlib import Path
 import pytest
 
 from k8sedu import etcd
-from k8sedu.defaults import use_defaults
 from k8sedu.etcd.commands import parse
 from k8sedu.etcd.etcdserver.group import Group, MemoryDisk
 from k8sedu.etcd.inspection.datadir import load, members_in
@@ -18,10 +17,9 @@ COMPACTED_DELETION = ["put a 1", "put a 2", "delete a", "put a 3", "compact 4"]
 WRITE_DURING_TRANSFER = "at 0 timeout n1; at 100 crash n3; at 200 transfer n3; at 300 n1: put a 1"
 
 
-@pytest.mark.parametrize(("version", "release"), [("0.8.0", ETCD), ("0.7.0", "3.5.1")])
-def test_every_entry_point_has_the_default(version: str, release: str) -> None:
-    """A member keeps the release of its group even if it restarts under other defaults."""
-    with use_defaults(version), LiveGroup() as live:
+def test_every_entry_point_has_the_default() -> None:
+    """So does a member that restarts."""
+    with LiveGroup() as live:
         stores = [etcd.Store(), etcd.Server().store, live.server.store]
         group = Group({"n1": MemoryDisk(("n1",))})
         runs = [
@@ -32,8 +30,8 @@ def test_every_entry_point_has_the_default(version: str, release: str) -> None:
     group.stop("n1")
     group.start("n1")
     stores.append(group.running["n1"].etcd.store)
-    assert {str(store.release) for store in stores} == {release}
-    assert {run.parameters.release for run in runs} == {release}
+    assert {str(store.release) for store in stores} == {ETCD}
+    assert {run.parameters.release for run in runs} == {ETCD}
 
 
 @pytest.mark.parametrize(("release", "revisions"), [(None, [4, 5]), ("3.5.15", [5])])
@@ -43,18 +41,11 @@ def test_only_an_old_release_loses_a_deletion(release: str | None, revisions: li
     assert [event[-1] for event in run.where("watch_event")[0].detail.events] == revisions
 
 
-@pytest.mark.parametrize("release", [None, ETCD])
-def test_a_run_keeps_its_defaults(release: str | None) -> None:
-    """Forks and scenarios of an older run still commit a write that a current one refuses."""
-    current = etcd.simulate(WRITE_DURING_TRANSFER, duration="1.5s")
-    with use_defaults("0.7.0"):
-        older = etcd.simulate(WRITE_DURING_TRANSFER, duration="1.5s", release=release)
-        assert not current.fork("at 400 n1: put b 1").where("put")
-    assert "is_corrected" not in older.parameters
-    assert older.fork("at 400 n1: put b 1").where("put", key="b")
-    for run in (older, current):
-        text = etcd.scenario_of(run).format()
-        assert etcd.run_scenario(scenario.parse(text)).digest() == run.digest()
+def test_a_leader_refuses_writes_during_a_transfer() -> None:
+    """It does so in a fork, too."""
+    run = etcd.simulate(WRITE_DURING_TRANSFER, duration="1.5s")
+    assert run.where(accepted=False, transferee="n3")
+    assert not run.fork("at 400 n1: put b 1").where("put")
 
 
 @pytest.mark.parametrize("members", [1, 3])
@@ -90,22 +81,17 @@ def test_releases_that_add_a_member_while_one_is_down() -> None:
     fixed = [text for text in releases if Release.parse(text).adds_with_a_member_down]
     assert fixed == ["3.5.30", "3.6.11", "3.7"]
     script = "at 0 timeout n1; at 100 crash n5; at 200 change n1 n2 n3 n4 n5 n6"
-    for version, is_added in (("0.8.0", True), ("0.7.0", False)):
-        with use_defaults(version):
-            run = etcd.simulate(script, size=5, spares=1, release="3.6.14", duration_ms=300)
+    for release, is_added in (("3.6.14", True), ("3.6.10", False)):
+        run = etcd.simulate(script, size=5, spares=1, release=release, duration_ms=300)
         assert bool(run.where("member_change")) == is_added
 
 
-@pytest.mark.parametrize(("version", "ttl_s", "keys"), [("0.8.0", 0, 0), ("0.7.0", -1, 1)])
-def test_a_single_server_revokes_a_lease_before_it_calls_it_gone(
-    version: str, ttl_s: int, keys: int
-) -> None:
-    """With older defaults, it keeps its earlier answers, even after it loads a snapshot."""
-    with use_defaults(version):
-        server = etcd.Server()
+def test_a_single_server_revokes_a_lease_before_it_calls_it_gone() -> None:
+    """It does so even after it loads a snapshot."""
+    server = etcd.Server()
     server.restore(server.dump(), now_ms=0)
     server.do(parse("grant 7 2"), now_ms=0)
     server.do(parse("put a 1 lease 7"), now_ms=0)
-    assert ttl_s == server.do(parse("time_to_live 7"), now_ms=2_999).TTL
+    assert server.do(parse("time_to_live 7"), now_ms=2_999).TTL == 0
     assert server.do(parse("keep_alive 7"), now_ms=2_999).TTL == 0
-    assert server.do(parse("get a"), now_ms=2_999).count == keys
+    assert server.do(parse("get a"), now_ms=2_999).count == 0

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from k8sedu import Trace, etcd, use_defaults
+from k8sedu import Trace, etcd
 from k8sedu.sim.scenario import parse
 from k8sedu.sim.settings import SettingWarning
 
@@ -58,21 +58,12 @@ def test_a_new_watch_that_requires_a_leader_waits_for_one():
     assert run.play("messages", end="2s").captions()
 
 
-@pytest.mark.parametrize(("requests_progress", "first"), [(None, 3), (False, 3), (True, 6)])
+@pytest.mark.parametrize(("requests_progress", "first"), [(False, 3), (True, 6)])
 def test_a_quiet_watch_survives_a_compaction_only_with_progress(requests_progress, first):
     """Its last event has revision 2, and the store is compacted at 5."""
     run = simulate(QUIET, requests_progress=requests_progress)
     assert run.where("watch_reconnect")[0].detail.watches == ((1, first),)
     assert bool(run.where("watch_canceled")) == (not requests_progress)
-
-
-def test_the_defaults_of_0_8_0_have_both_remedies_unless_they_are_turned_off():
-    """An explicit option holds in every version."""
-    with use_defaults("0.8.0"):
-        assert list_revisions(simulate(CUT_OFF)) == [2, 3]
-        assert not simulate(QUIET).where("watch_canceled")
-        assert list_revisions(simulate(CUT_OFF, requires_leader=False)) == [2]
-        assert simulate(QUIET, requests_progress=False).where("watch_canceled")
 
 
 def test_the_options_travel_with_a_run(tmp_path):

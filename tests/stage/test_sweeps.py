@@ -18,7 +18,6 @@ import pandas as pd
 import pytest
 
 from k8sedu import raft, service, sweep
-from k8sedu.defaults import get_defaults, set_defaults, use_defaults
 from k8sedu.host import batches
 from k8sedu.host.batches import SweepError
 from k8sedu.limits import TRIALS, LimitError
@@ -337,11 +336,3 @@ def test_a_setting_can_have_as_many_values_as_the_limit(monkeypatch: pytest.Monk
     assert len(sweep(dict, n=[1, 2], workers=1)) == 2
     with pytest.raises(LimitError, match="n has more than 2 values"):
         sweep(pytest.fail, n=[1, 2, 3])
-
-
-def test_a_worker_takes_the_defaults_of_the_caller() -> None:
-    """This worker has chosen others when it started."""
-    executor = ThreadPoolExecutor(1, initializer=set_defaults, initargs=("0.8.0",))
-    with use_defaults("0.7.0"), executor:
-        table = sweep(lambda: get_defaults().etcd, executor=executor)
-    assert table.result.tolist() == ["3.5.1"]

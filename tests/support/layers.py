@@ -112,8 +112,8 @@ EXPERIMENTS = {
         "invariants",
         "load",
         "places",
+        "proxy_release",
         "reconciliation",
-        "release_settings",
         "settings",
         "start_stop",
     )

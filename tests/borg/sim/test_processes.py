@@ -191,13 +191,3 @@ def test_the_state_of_another_model_is_answered_with_that_of_this_one():
 
     with pytest.raises(ProcessError, match=r"attribute 'pods', expected one of .*pending.*tasks"):
         simulate(borg, count_pods)
-
-
-def test_runs_of_earlier_releases_keep_their_rounded_times(tmp_path):
-    """Their digests cover the parameter `changes`, and they can still be continued."""
-    with k8sedu.use_defaults("0.8.0"):
-        run = simulate(scheduler, script="at 1000.001ms cordon m1")
-    assert run.parameters.changes == ("at 1000 cordon m1",)
-    run.save(tmp_path / "run.jsonl")
-    fork = k8sedu.Trace.load(tmp_path / "run.jsonl").fork("uncordon m1", duration="5s")
-    assert fork.fork_point(run) == len(run) - 1

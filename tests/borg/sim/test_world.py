@@ -2,7 +2,7 @@
 
 import pytest
 
-from k8sedu import borg, use_defaults
+from k8sedu import borg
 from k8sedu.borg.machine.reclamation import Estimation
 from k8sedu.borg.sim.program import write_program
 from k8sedu.trace import Trace
@@ -14,34 +14,25 @@ CELL = Workload.of([Machine("m1", SIZE)], [WEB])
 REBOOT = "at 1s crash m1 until 1500ms"
 
 
-def simulate_as(version, script, **settings):
-    """Return a run with the defaults of a release."""
-    with use_defaults(version):
-        return borg.simulate(CELL, script, **{"duration": "5s", **settings})
-
-
-@pytest.mark.parametrize(("version", "millicores"), [("0.8.0", []), ("0.9.0", [1_250])])
-def test_a_new_master_lowers_the_reservations_again(version, millicores):
+def test_a_new_master_lowers_the_reservations_again():
     """A steady usage is only in the first report that a new master gets."""
     lending = {"reclamation": True, "estimation": Estimation(1, 25, 100)}
-    run = simulate_as(version, "at 3s crash master", duration="22s", **lending)
+    run = borg.simulate(CELL, "at 3s crash master", duration="22s", **lending)
     estimates = run[-1].frame.more.estimates.values()
-    assert [estimate.reservation["cpu"] for estimate in estimates] == millicores
+    assert [estimate.reservation["cpu"] for estimate in estimates] == [1_250]
 
 
 @pytest.mark.parametrize("script", [REBOOT, "at 400ms pause m1 until 1500ms"])
-@pytest.mark.parametrize(("version", "tasks"), [("0.8.0", ()), ("0.9.0", ("web/0",))])
-def test_a_task_that_no_poll_has_seen_is_placed_again(script, version, tasks):
+def test_a_task_that_no_poll_has_seen_is_placed_again(script):
     """Between two polls, its machine reboots or misses the order to start it."""
-    run = simulate_as(version, script)
-    assert len(run.where("lost")) == len(tasks)
-    assert tuple(run[-1].frame.more.borglets["m1"].tasks) == tasks
+    run = borg.simulate(CELL, script, duration="5s")
+    assert len(run.where("lost")) == 1
+    assert tuple(run[-1].frame.more.borglets["m1"].tasks) == ("web/0",)
 
 
-@pytest.mark.parametrize("version", ["0.8.0", "0.9.0"])
-def test_a_run_keeps_its_defaults(version, tmp_path):
-    """So do its forks, its lab and its program, also after it was saved."""
-    run = simulate_as(version, REBOOT)
+def test_a_run_can_be_repeated(tmp_path):
+    """Its forks, its lab and its program lose the same task, also after it was saved."""
+    run = borg.simulate(CELL, REBOOT, duration="5s")
     run.save(tmp_path / "run.json")
     losses = len(run.where("lost"))
     for source in (run, Trace.load(tmp_path / "run.json")):

@@ -7,7 +7,7 @@ import json
 import pytest
 from support.workloads import document, template, workload
 
-from k8sedu import Trace, kube, use_defaults
+from k8sedu import Trace, kube
 
 PODS = template("web", serviceAccountName="homepage")
 KINDS = ("Deployment", "StatefulSet", "DaemonSet")
@@ -85,10 +85,3 @@ def test_a_dry_run_deletes_nothing():
     """The account stays, so the Pods are admitted."""
     script = f"{CREATE}; at 1s delete sa homepage --dry-run=server; at 2s apply -f web.json"
     assert simulate(script)[-1].frame.pods
-
-
-def test_the_defaults_of_0_8_0_admit_the_pods():
-    """They state the assumption instead."""
-    with use_defaults("0.8.0"):
-        run = simulate(f"{CREATE}; at 1s delete sa homepage; at 2s apply -f web.json")
-    assert ASSUMPTION in str(run.explain("deployment/web"))

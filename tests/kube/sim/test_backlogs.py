@@ -278,13 +278,6 @@ def test_both_lines_share_the_capacity_of_their_pod() -> None:
     assert rows[-1].end_us - rows[-1].arrival_us > 2_000_000
 
 
-def test_earlier_defaults_keep_the_shared_backlog() -> None:
-    """With the defaults of 0.8.0, neither the image's rate nor a probe matters."""
-    lines = "at 0s image web:1 answers 10 requests/s", "at 10s requests to web: 300/s"
-    run = simulate(*lines, spec=write_pod(limit="2", **LIVENESS), defaults="0.8.0")
-    assert (read_totals(run).answered, count_restarts(run)) == (6_000, [0])
-
-
 def test_a_fork_keeps_the_backlog() -> None:
     """A fork has the steps of a run with the same lines."""
     lines = "at 10s requests to web: 140/s", "at 22s scale deployment web --replicas=2"

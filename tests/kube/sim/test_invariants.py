@@ -2,10 +2,12 @@
 its rules does.
 """
 
+from itertools import pairwise
+
 import pytest
 from support.user_commands import FILES, run_random_session
 
-from k8sedu import kube, use_defaults
+from k8sedu import kube
 from k8sedu.kube.api.examples import DEPLOYMENT
 from k8sedu.kube.sim.invariant_scopes import SCOPES
 from k8sedu.kube.sim.invariants import INVARIANTS, broken_by, violations
@@ -115,13 +117,12 @@ def simulate(script):
     ],
 )
 def test_a_user_cannot_break_a_controllers_promise(command, invariant):
-    """The run continues, as a real cluster does. With the defaults of 0.8.0, it ends."""
+    """The run continues, as a real cluster does. Only the invariant's scope excuses it."""
     run = simulate(f"{STUCK}; at 8s {command}")
     assert run[-1].kind == "end"
     assert not list(violations(run))
-    with use_defaults("0.8.0"):
-        older = simulate(f"{STUCK}; at 8s {command}")
-    assert older[-1].detail.invariant == invariant == next(violations(older)).name
+    predicate = INVARIANTS[invariant].predicate
+    assert any(predicate(step, before.frame, step.frame) for before, step in pairwise(run))
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,6 @@ from pathlib import Path
 import pytest
 from recorded.raft_library import Servers, find_difference, read_schedules
 
-from k8sedu.defaults import use_defaults
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Message
 
@@ -42,8 +41,7 @@ def test_one_switch_decides_all_four_rules(*, etcd_rules: bool) -> None:
 
 
 def test_only_the_current_settings_of_etcd_have_the_switch() -> None:
-    """The paper's Raft and older defaults stay as they are."""
+    """The paper's Raft stays as it is."""
     assert not Config().etcd_rules
     assert Config.etcd(release="3.4.23") == Config.etcd()._replace(pre_vote=False)
-    with use_defaults("0.7.0"):
-        assert not Config.etcd().etcd_rules
+    assert Config.etcd().etcd_rules

@@ -2,7 +2,6 @@
 
 import pytest
 
-from k8sedu.defaults import use_defaults
 from k8sedu.kube import kubelet
 from k8sedu.kube.kubelet.story import WEB
 
@@ -35,12 +34,6 @@ def test_a_container_reaches_its_neighbor(client, host):
 def test_a_request_fails_for_its_own_reason(address, behavior, script, error):
     """A closed port, a process that is gone, hung or loading, and an unknown name all differ."""
     assert error in read_output(f"wget -qO- {address}", behavior, script)
-
-
-def test_earlier_defaults_have_no_network():
-    """A released assignment keeps its answers."""
-    with use_defaults("0.7.0"):
-        assert "bad address" in read_output("curl localhost:8080")
 
 
 def test_the_separator_of_kubectl_is_no_command():

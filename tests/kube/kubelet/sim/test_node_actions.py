@@ -7,7 +7,6 @@ from support.pod_scripts import NODE_SCRIPTS, simulate_node
 from support.script_laws import check_record, check_record_lasts
 from support.user_scripts import examples
 
-from k8sedu.defaults import use_defaults
 from k8sedu.kube.kubelet.faults import CONTAINER, FAULTS
 from k8sedu.kube.kubelet.views import sentence
 from k8sedu.kube.kubelet.views.film import film
@@ -117,11 +116,9 @@ def test_a_pod_is_deleted_before_the_kubelet_hears_of_it():
 
 
 def test_a_new_pod_with_an_old_name_gets_a_new_address():
-    """With the defaults of 0.7.0, it keeps the address."""
+    """The two Pods have only their name in common."""
     script = ["at 5s delete web", "at 12s create web"]
     assert simulate_node(script)[-1].frame.pods.web.ip == "10.244.1.4"
-    with use_defaults("0.7.0"):
-        assert simulate_node(script)[-1].frame.pods.web.ip == "10.244.1.2"
 
 
 def test_a_pod_can_be_created_as_soon_as_its_predecessor_is_gone():

@@ -8,7 +8,6 @@ from support.script_laws import check_record, check_record_lasts
 from support.user_scripts import examples
 
 from k8sedu import service
-from k8sedu.defaults import use_defaults
 from k8sedu.kube.proxy.faults import FAULTS, LINES, POD
 from k8sedu.kube.proxy.views.runs.film import film
 from k8sedu.kube.proxy.views.runs.lines import list_lines
@@ -147,9 +146,7 @@ def test_scale_ends_with_its_number(lines, pause_ms, count):
     assert count_last_pods([*lines, f"at {scale_ms} scale {count}"]) == count
 
 
-def test_release_0_8_replaced_a_crashed_pod_despite_scale():
-    """Its saved runs stay the same."""
+def test_a_rollout_does_not_replace_a_crashed_pod_after_scale():
+    """The run ends with the number of Pods that `scale` names."""
     lines = ["at 200 kill web-1", "at 300 scale 1"]
-    with use_defaults("0.8.0"):
-        assert count_last_pods(lines) == 2
     assert count_last_pods(lines) == 1

@@ -7,9 +7,8 @@ import click
 import pytest
 from support.service_manifests import ZONE, build_cluster, build_service
 
-from k8sedu import kube, scheduler, service
+from k8sedu import kube, service
 from k8sedu.cli.kube.route import input_files
-from k8sedu.defaults import use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.reader import ManifestWarning
 from k8sedu.kube.apiserver.server import ApiServer
@@ -17,7 +16,6 @@ from k8sedu.kube.proxy.sim import RunSettings, scenario_of
 from k8sedu.kube.proxy.views.runs.routing import moments
 from k8sedu.kube.sim.observing.repetition import repeat
 from k8sedu.kube.sim.observing.services import ServiceObserver
-from k8sedu.kube.sim.settings import Settings
 from k8sedu.sim.scenario import parse
 from k8sedu.trace import Trace
 
@@ -65,9 +63,8 @@ def test_a_loaded_run_keeps_its_zones(tmp_path):
     objects = build_cluster("PreferSameZone", "ab", "12")
     service.simulate(objects=objects, duration="1s").save(tmp_path / "run.jsonl")
     run = Trace.load(tmp_path / "run.jsonl")
-    with use_defaults("0.7.0"):
-        assert service.run_scenario(parse(scenario_of(run).format())).digest() == run.digest()
-        fork = run.fork("at 0.2s kill web-1")
+    assert service.run_scenario(parse(scenario_of(run).format())).digest() == run.digest()
+    fork = run.fork("at 0.2s kill web-1")
     assert list_reached_pods(fork, since_ms=600) == ["2", "2"]
     for node, is_affected in (("node-1", True), ("node-2", False)):
         assert any(routing.rules.is_stale for _, routing in moments(fork, node)) == is_affected
@@ -121,8 +118,6 @@ def test_a_partial_sync_is_shorter():
     """With 5,000 Services, it is within the measured range."""
     assert 600_000 < RunSettings(services=5_000).sync_us < 1_500_000
     assert RunSettings(services=5_000, release="1.26").sync_us == 6_500_000
-    with use_defaults("0.7.0"):
-        assert RunSettings(services=5_000).sync_us == 6_500_000
 
 
 def test_the_objects_of_an_earlier_scenario_still_run():
@@ -162,26 +157,17 @@ def test_a_misspelled_preference_is_rejected(tmp_path):
         input_files.read((path,))
 
 
-def test_a_stored_misspelling_stays_editable():
-    """k8sedu 0.7.0 accepted any value."""
-    with use_defaults("0.7.0"):
-        earlier = ApiServer(Random(0))
-    earlier.create(build_service("PreferZone"), namespace="default", now_ms=0)
+def test_a_stored_misspelling_stays_editable(monkeypatch):
+    """A data folder of k8sedu 0.7.0 may hold any value."""
+    earlier = ApiServer(Random(0))
+    with monkeypatch.context() as patch:
+        patch.setattr("k8sedu.kube.validation.service_rules.DISTRIBUTIONS", ("PreferZone",))
+        earlier.create(build_service("PreferZone"), namespace="default", now_ms=0)
     server = ApiServer(Random(0), store=earlier.storage)
     patched = server.patch("services", "web", {"metadata": {"labels": {"tier": "front"}}})
     assert patched.spec.traffic_distribution == "PreferZone"
     with pytest.raises(K8sEduError, match="Unsupported value"):
         server.patch("services", "web", {"spec": {"trafficDistribution": "PreferNode"}})
-
-
-@pytest.mark.parametrize("model", [kube, scheduler])
-def test_an_earlier_run_with_a_misspelling_forks(model, tmp_path):
-    """Its API server keeps the rules of its release."""
-    with use_defaults("0.7.0"):
-        run = model.simulate(objects=build_cluster("PreferZone", "a", "1"), duration="2s")
-    run.save(tmp_path / "run.jsonl")
-    fork = Trace.load(tmp_path / "run.jsonl").fork("at 1s cordon node-1")
-    assert fork.to_dataframe("placements").outcome.tolist() == ["running"]
 
 
 @pytest.mark.parametrize(
@@ -196,15 +182,3 @@ def test_an_unusable_service_is_named(spec, words):
     """The sentence gives the cause."""
     with pytest.raises(K8sEduError, match=f"the Service web {words}"):
         service.simulate(objects=[build_service(**spec)])
-
-
-@pytest.mark.parametrize(("line", "release"), [("", "1.30"), ('release "1.35"', "1.35")])
-def test_an_uncorrected_scenario_defaults_to_the_original_release(line, release):
-    """A scenario that is written from such a run repeats it."""
-    settings = f"duration 1s\nis_corrected false\n{line}"
-    run = service.run_scenario(parse(f"system service\n{settings}"))
-    scenario = scenario_of(run)
-    assert scenario.parameters.release == release
-    assert service.run_scenario(parse(scenario.format())).parameters == run.parameters
-    cluster = kube.run_scenario(parse(f"system kube\n{settings}"))
-    assert Settings.thaw(cluster.parameters).release == release

@@ -17,7 +17,6 @@ from support.workloads import (
 )
 
 from k8sedu import K8sEduError, borg, kube, scheduler
-from k8sedu.defaults import use_defaults
 from k8sedu.kube import kubelet
 from k8sedu.kube.api.reader import ManifestWarning
 from k8sedu.kube.apiserver.server import ApiServer
@@ -256,15 +255,12 @@ def test_built_pods_keep_their_node_and_priority():
 
 
 def test_a_stateful_set_is_spread_without_a_service():
-    """The default spreading outweighs the emptier node, except in a cluster of 0.7.0."""
+    """The default spreading outweighs the emptier node."""
     nodes = [node("large", zone="a", cpu="64"), node("small", zone="b")]
     objects = [*nodes, workload("StatefulSet", template("db", "500m"), replicas=2)]
     for model in scheduler, kube:
         run = model.simulate(objects=objects, duration="9s")
         assert run.to_dataframe("placements").machine.tolist() == ["large", "small"]
-    with use_defaults("0.7.0"):
-        run = kube.simulate(objects=objects, duration="9s")
-    assert run.to_dataframe("placements").machine.tolist() == ["large", "large"]
 
 
 def test_kubelet_warns_about_scheduling_rules():
@@ -309,15 +305,13 @@ def test_defaults_apply_from_their_creation():
     assert "web-0-2" in sentence
 
 
-@pytest.mark.parametrize(("version", "cores"), [("0.7.0", 0), ("0.8.0", 3)])
-def test_forks_keep_the_defaults_of_their_run(version, cores, tmp_path):
+def test_forks_keep_the_requests_that_admission_has_set(tmp_path):
     """This holds in memory, and after saving."""
     objects = [*NODES, limit_range(default={"cpu": "3"}), deployment("web", 1)]
-    with use_defaults(version):
-        run = scheduler.simulate(objects=objects, duration="3s")
+    run = scheduler.simulate(objects=objects, duration="3s")
     run.save(tmp_path / "run.jsonl")
     for original in run, Trace.load(tmp_path / "run.jsonl"):
-        assert original.fork("at 2s cordon n1").to_dataframe("placements").cpu_cores.item() == cores
+        assert original.fork("at 2s cordon n1").to_dataframe("placements").cpu_cores.item() == 3
 
 
 @pytest.mark.parametrize("model", [scheduler, borg])
