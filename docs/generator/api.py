@@ -24,7 +24,6 @@ from typing import Any, TypeVar
 import k8sedu
 from generator.markdown import code, docstring, prose, table
 from k8sedu.loading.contents import list_own_names
-from k8sedu.sim.kinds import Kind
 
 PAGES = Path(__file__).parent.parent / "reference" / "api"
 LONGEST_DEFAULT = 40
@@ -37,7 +36,7 @@ def _is_ours(value: Any) -> bool:
 
 
 def _is_function(value: Any) -> bool:
-    return isinstance(value, Kind) or inspect.isroutine(inspect.unwrap(value))
+    return inspect.isroutine(inspect.unwrap(value))
 
 
 def _public(module: ModuleType) -> dict[str, Any]:

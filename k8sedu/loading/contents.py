@@ -137,8 +137,8 @@ def _suggest_fix(module: ModuleType, name: str) -> str:
 
 
 def _list_neighbors(module: ModuleType) -> Iterator[ModuleType]:
-    """Yield the modules in which a user may have seen a name: the system's package, its public
-    modules, and the shared faults.
+    """Yield the modules in which a user may have seen a name: the system's package, and its public
+    modules.
     """
     parent = sys.modules.get(module.__name__.rpartition(".")[0])
     if parent is not None:
@@ -152,8 +152,6 @@ def _list_neighbors(module: ModuleType) -> Iterator[ModuleType]:
             yield getattr(module, name)
         except ImportError:  # in a browser, matplotlib may be missing
             continue
-    if "simulate" in sources:
-        yield import_module("k8sedu.sim.faults")
 
 
 def _is_submodule(module: ModuleType, name: str) -> bool:

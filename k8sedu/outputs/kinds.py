@@ -68,7 +68,7 @@ def _is_deck(data: bytes) -> bool:
     """Return whether this is a presentation that k8sedu wrote and that has not been edited.
 
     PowerPoint raises the revision when it saves, and other programs rewrite the properties.
-    A script keeps them, so the fingerprint must match, too; older releases wrote none.
+    A script keeps them, so the fingerprint must match, too, if the file has one.
     """
     from k8sedu.stage.export.presentation import fingerprint
 

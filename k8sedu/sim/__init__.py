@@ -17,23 +17,13 @@ Read in this order:
 7. `checkpoints` and `saved_state`: how a fork resumes in the middle of a run
 
 Nothing in this package depends on a particular system: the network treats all nodes alike.
-
-    from k8sedu.sim import Network, crash, partition
 """
 
-from importlib.util import find_spec
-from typing import TYPE_CHECKING, Any
-
-from k8sedu.loading.contents import missing, special_names
-from k8sedu.sim import faults
 from k8sedu.sim.faults import Fault, FaultError, check_faults
 from k8sedu.sim.network import Delivery, Network, NetworkError, Wire, links_between
 from k8sedu.sim.recorder import Recorder, RecorderError
 from k8sedu.sim.scenario import Scenario, ScenarioError
 from k8sedu.sim.seeds import derive, stream
-
-if TYPE_CHECKING:
-    from k8sedu.sim.fault_signatures import *  # noqa: F403 (a stub, for editors)
 
 __all__ = [
     "Delivery",
@@ -51,22 +41,3 @@ __all__ = [
     "links_between",
     "stream",
 ]
-# Type checkers read the list above. At run time, `__getattr__` adds the kinds of faults to it, and
-# Python calls `__getattr__` only for a name that the module lacks.
-_OWN_NAMES = globals().pop("__all__")
-
-
-def __getattr__(name: str) -> Any:
-    """Return a kind of fault by its name, such as `crash`."""
-    if name == "__all__":
-        return sorted([*_OWN_NAMES, *faults.kind_names()])
-    # `from k8sedu.sim import kinds` asks here before it imports the file, and must not load Raft.
-    may_be_fault = name.isidentifier() and name[0] != "_" and not find_spec(f"{__name__}.{name}")
-    if may_be_fault and name in faults.kind_names():
-        return getattr(faults, name)
-    raise missing(__name__, name)
-
-
-def __dir__() -> list[str]:
-    """Return the names for the Tab key."""
-    return [*special_names(__name__), *_OWN_NAMES, *faults.kind_names(), "faults"]

@@ -386,8 +386,8 @@ def _split_heading(piece: Piece) -> tuple[str, str]:
 
 
 def _may_ask(slide: Slide) -> bool:
-    """Return whether a heading could be a question without a question mark. Up to 0.3.0, its answer
-    waited for the film or the fragments, so its author must learn that it is now visible.
+    """Return whether a heading could be a question without a question mark. Its answer is then
+    visible before the film or the fragments, which its author may not intend.
     """
     waits = any(block.kind == "film" or block.fragment for block in slide.blocks)
     return waits and not (slide.question or slide.again) and slide.heading.count(ANSWER_ARROW) == 1

@@ -1,7 +1,7 @@
 """The one signature of an animation, and the one of a chart.
 
 The verbs call every view through these two. They import it by a name that mypy cannot follow, so a
-view says with a decorator that it has the signature, and mypy checks that. An older function says
+view says with a decorator that it has the signature, and mypy checks that. Any other function says
 instead how it differs, such as by an x axis in microseconds. Each decorator returns the function
 unchanged, so direct calls keep their units.
 
@@ -146,7 +146,7 @@ def chart_of(view: object) -> DeclaredChart:
     return declared
 
 
-# -- functions with an older signature -------------------------------------------------------------
+# -- functions with another signature --------------------------------------------------------------
 
 
 def whole_animation[WholeAnimationT: _WholeAnimation](view: WholeAnimationT) -> WholeAnimationT:

@@ -46,8 +46,8 @@ def walkthrough(
     run: Trace, sentences: Iterable[Any], view: str | None, options: dict[str, Any]
 ) -> Player:
     """Return the player of a walkthrough."""
-    from k8sedu.stage.walkthroughs.directions import MissingAxisError, points_at_time
-    from k8sedu.stage.walkthroughs.sentences import WalkthroughError, read_sentences
+    from k8sedu.stage.walkthroughs.directions import MissingAxisError
+    from k8sedu.stage.walkthroughs.sentences import read_sentences
 
     options = dict(options)
     title = options.pop("title", "")
@@ -63,21 +63,11 @@ def walkthrough(
         narration = read_sentences(sentences)
         try:
             film = _narrate_view(run, resolved_view, narration, options, title)
-        except WalkthroughError as error:
-            # A note at a time is meant for the view's chart, if its animation has no time axis. Up
-            # to 0.8.0, that included the sequence diagram, so sentences may use its chart's labels.
-            lacks_axis = isinstance(error, MissingAxisError)
-            may_mean_chart = lacks_axis or (
-                view == "messages" and any(map(points_at_time, narration))
-            )
-            if not view or not may_mean_chart or not verbs_of(run.system).views[view].chart:
+        except MissingAxisError:
+            # A note at a time is meant for the view's chart, if its animation has no time axis.
+            if not view or not verbs_of(run.system).views[view].chart:
                 raise
-            try:
-                film = _narrate_view(run, find_view(run, view, "chart"), narration, options, title)
-            except WalkthroughError:
-                if lacks_axis:
-                    raise
-                raise error from None
+            film = _narrate_view(run, find_view(run, view, "chart"), narration, options, title)
         return _open_player(run, film, view, options)
 
 

@@ -15,11 +15,11 @@ import numpy as np
 from k8sedu import borg, docker, etcd, kube, mesos, raft, swarm
 from k8sedu.kube import proxy, scheduler
 from k8sedu.kube.scheduler.builders import node, pod
-from k8sedu.sim import Network, crash
+from k8sedu.sim import Network
 
 second = timedelta(seconds=1)
 raft.simulate(heartbeat_ms="0.1s", election_timeout_ms=("0.5s", second), size=np.int64(3))
-raft.simulate(crash("n1", at_ms="1s"), loss=np.float32(0.1)).at(np.timedelta64(1, "s"))
+raft.simulate("at 1s crash n1", loss=np.float32(0.1)).at(np.timedelta64(1, "s"))
 etcd.simulate(network=Network(delay_ms=("1ms", 2)), disk_ms=np.array([1, 2]), min_ttl_s="4s")
 scheduler.simulate(objects=[node("n1", cpu=4), pod("web", cpu=0.5)], start_ms=second)
 proxy.simulate(endpoints_delay_ms=500, watch_delay_ms=[10, "1s"])

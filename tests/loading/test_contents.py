@@ -7,7 +7,7 @@ from pkgutil import resolve_name
 
 import pytest
 
-from k8sedu import kube, mesos, raft, sim
+from k8sedu import kube, mesos, raft
 from k8sedu.loading.lazy import public_names
 from k8sedu.raft.faults import FAULTS
 from k8sedu.sim import faults
@@ -45,7 +45,7 @@ def test_a_module_without_a_table_lists_what_it_defines() -> None:
 
 def test_faults_are_listed() -> None:
     """Completion and `help` show every fault that can be imported."""
-    assert {kind.name for kind in FAULTS} <= listed(faults) & listed(sim)
+    assert {kind.name for kind in FAULTS} <= listed(faults)
     assert "at MS crash NAME" in pydoc.render_doc(faults)
 
 
@@ -54,14 +54,13 @@ def test_faults_are_listed() -> None:
     [
         ("raft:play", "did you mean run.play(), where run is the result of simulate()?"),
         ("mesos:drf_ledger", "did you mean mesos.views.drf_ledger?"),
-        ("etcd:crash", "did you mean sim.faults.crash?"),
         ("raft.views:simulate", "did you mean raft.simulate?"),
         ("raft.views:diagram", "_diagram'?"),
         ("mesos.views:captoin", "did you mean 'caption'?"),
         ("kube:simualte", "did you mean 'simulate'?"),
         ("course:compare", "did you mean k8sedu.compare or course.managers.compare?"),
         ("sim.faults:crahs", "did you mean 'crash'?"),
-        ("sim:partiton", "did you mean 'partition'?"),
+        ("sim:Netwrk", "did you mean 'Network'?"),
         ("raft:xyzzy", "has no attribute 'xyzzy'"),
     ],
 )

@@ -337,4 +337,4 @@ def test_editors_see_the_real_arguments() -> None:
     functions = {name: value for name, value in stub.items() if inspect.isfunction(value)}
     assert {"crash", "partition"} <= functions.keys()
     for name, function in functions.items():
-        assert arguments_of(function) == arguments_of(getattr(k8sedu.sim, name)), name
+        assert arguments_of(function) == arguments_of(getattr(k8sedu.sim.faults, name)), name

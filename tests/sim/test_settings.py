@@ -32,7 +32,8 @@ from k8sedu.borg.machine.reclamation import Estimation
 from k8sedu.borg.scheduling.scheduler import Switches
 from k8sedu.kube.scheduler.builders import node, pod
 from k8sedu.limits import LimitError
-from k8sedu.sim import Network, crash
+from k8sedu.sim import Network
+from k8sedu.sim.faults import crash
 from k8sedu.sim.settings import SettingWarning, UnknownParameterError
 from k8sedu.workload import Job, Machine, Resources, Workload
 

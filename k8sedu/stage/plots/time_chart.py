@@ -53,7 +53,7 @@ class TimeScale(NamedTuple):
     start_us: int
     end_us: int
     unit_us: int = SECOND_US
-    """Older functions have x in microseconds."""
+    """The unit of x. Some charts draw in microseconds; see `k8sedu.stage.signatures`."""
     tick_unit: Literal["ms", "s"] = "ms"
     """The unit of the ticks if x is in microseconds."""
 

@@ -64,8 +64,6 @@ class Parts:
         backdrops: the pattern of rectangular areas and lines that then get shorter.
         detachable: a part → the parts on which a walkthrough can draw it instead of on its `needs`.
             A `|` separates alternatives.
-        older_labels: the pattern of words in a label → what earlier releases wrote in their place,
-            so that a walkthrough which names the old words still finds the label.
     """
 
     ids: Mapping[str, str] = field(default_factory=dict)
@@ -79,7 +77,6 @@ class Parts:
     has_rows: bool = False
     backdrops: str = ""
     detachable: Mapping[str, str] = field(default_factory=dict)
-    older_labels: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def names(self) -> list[str]:

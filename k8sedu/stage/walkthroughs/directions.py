@@ -59,17 +59,6 @@ def is_part(text: str, parts: Parts) -> bool:
     return {*text.lower().split()} <= {*parts.names, ALL}
 
 
-def points_at_time(sentence: Say) -> bool:
-    """Return whether one of a sentence's notes names a moment.
-
-    >>> points_at_time(Say("Wait.", note={"c1@1s, c1@now": "lease"}))
-    True
-    """
-    keys = sentence.note if isinstance(sentence.note, Mapping) else ()
-    pieces = (piece for key in keys for piece in re.split(r"[@,'>→-]", str(key)))
-    return any(piece == NOW or TIME.fullmatch(piece) for piece in map(str.strip, pieces))
-
-
 def _is_lifeline(name: Name) -> bool:
     return any(shape_id.startswith("lane/") for shape_id in name.ids)
 

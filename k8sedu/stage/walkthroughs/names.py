@@ -294,17 +294,7 @@ class Picture:
             return wrapped
         if shortened := [label for label in self.labels if _is_abbreviation(label, text)]:
             return shortened
-        if with_tooltip := [mark for mark in self.marks if mentions(mark.shape.label, text)]:
-            return with_tooltip
-        return [label for label in self.labels if self._has_mentioned(label, text)]
-
-    def _has_mentioned(self, label: Footprint, text: str) -> bool:
-        """Return whether a label had these words in an earlier release."""
-        return any(
-            mentions(re.sub(pattern, older_words, wording), text)
-            for pattern, older_words in self.parts.older_labels.items()
-            for wording in label.text or ()
-        )
+        return [mark for mark in self.marks if mentions(mark.shape.label, text)]
 
     def _find_wrapped(self, text: str) -> Iterator[Footprint]:
         """Yield the lines of a wrapped text. Their ids differ only in the last part."""

@@ -199,7 +199,7 @@ def test_who_is_bound_or_gone_while_he_is_thought_about_is_let_go() -> None:
         trace = simulate(
             objects=[node("n1"), node("n2")],
             arrivals=[(500, pod("web"))],
-            changes=[f"at 510 {order}"],
+            script=[f"at 510 {order}"],
             cycle_us=20_000,
             duration_ms=2_000,
         )
@@ -269,7 +269,7 @@ def test_a_pod_that_went_on_unseen_is_stopped_when_its_successor_runs() -> None:
         grace_period_ms=10_000,
         toleration_s=2,
         duration_ms=80_000,
-        changes=["at 1000 taint n1 x:NoSchedule"],
+        script=["at 1000 taint n1 x:NoSchedule"],
     )
     end = trace[-1].frame
     assert end is not None
@@ -300,7 +300,7 @@ def test_a_taint_evicts_who_does_not_bear_it_when_his_patience_ends() -> None:
     ]
     trace = simulate(
         objects=[node("n1"), *running],
-        changes=["at 1000 taint n1 bad:NoExecute"],
+        script=["at 1000 taint n1 bad:NoExecute"],
         duration_ms=12_000,
     )
     assert told(trace, "terminate") == [
@@ -316,7 +316,7 @@ def test_a_drain_goes_as_far_as_budgets_allow() -> None:
     pods = [owned(pod(name, cpu="1", node="n1", labels={"app": "web"})) for name in ("a", "b")]
     trace = simulate(
         objects=[node("n1"), node("n2"), budget("keep", {"app": "web"}, allowed=1), *pods],
-        changes=["at 1000 drain n1"],
+        script=["at 1000 drain n1"],
         duration_ms=20_000,
     )
     first, second = (step.time_us // 1_000 for step in trace.where("terminate"))
@@ -329,7 +329,7 @@ def test_a_drain_outlives_an_outage() -> None:
     guarded = [owned(pod(name, cpu="1", node="n1", labels={"app": "web"})) for name in ("a", "b")]
     trace = simulate(
         objects=[node("n1"), node("n2"), budget("keep", {"app": "web"}, allowed=1), *guarded],
-        changes=["at 1000 drain n1"],
+        script=["at 1000 drain n1"],
         faults=["at 4000 crash apiserver", "at 12000 restart apiserver"],
         duration_ms=30_000,
     )
@@ -371,7 +371,7 @@ def test_a_plugin_may_let_a_pod_wait_with_its_place_kept() -> None:
         arrivals=arrivals[:1],
         duration_ms=5_000,
         profile=profile,
-        changes=["at 1000 delete a"],
+        script=["at 1000 delete a"],
     )
     assert gone.where("bind_failed")[0].detail.why == 'pod "a" is gone'
 
@@ -390,7 +390,7 @@ def test_workloads_among_objects_are_taken_apart() -> None:
     trace = simulate(
         objects=[node("n1")],
         arrivals=[(1_000, found), (2_000, node("n2"))],
-        changes=["at 3000 delete x-0"],
+        script=["at 3000 delete x-0"],
         duration_ms=9_000,
     )
     assert [step.detail.pod for step in trace.where("place")] == [
@@ -465,7 +465,7 @@ def test_whatever_happens_every_promise_is_kept(
         CELL,
         seed=seed,
         faults=lines,
-        changes=changes,
+        script=changes,
         release=release,
         duration_ms=13_000,
         grace_period_ms=2_000,

@@ -198,13 +198,3 @@ def test_a_low_lane_keeps_its_remaining_ttl_readable():
         ttl = shapes[f"lease/{lease}/rest"]
         word = shapes.get(f"lane/{lease}/keys")
         assert word is None or word.y - ttl.y >= ttl.size
-
-
-def test_a_failed_keepalive_is_found_by_its_older_label():
-    """Release 0.8.0 called every failed KeepAlive lost."""
-    run = etcd.simulate(
-        "at 0 timeout n1; at 1s c1: grant 1 5; c1: keep 1; at 5s crash n1 n2", duration="12s"
-    )
-    talk = run.walkthrough([Say("So.", at="end"), Say("So.", hide="lost KeepAlive")], "leases")
-    assert "failed KeepAlive" in said(list_frames(talk, 0)[0]).values()
-    assert "failed KeepAlive" not in said(list_frames(talk)[0]).values()

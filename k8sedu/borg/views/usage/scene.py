@@ -59,7 +59,6 @@ def declare_parts(chart: str) -> Parts:
             "key/(usage)/text": "(key|machine/[^/]+)/({}|capacity)",
             "machine/[^/]+/(?:memory|disk|roster)/(.+)/name": "(task|machine/[^/]+/[^/]+)/{}",
         },
-        older_labels={"^promised$": "box: limit"},
     )
 
 

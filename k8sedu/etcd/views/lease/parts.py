@@ -25,5 +25,4 @@ PARTS = Parts(
         "lease/([^/]+)/name": "(lease|lane)/{}|axis",
         r"lane/([^/]+/key/\d+)/name": "lane/{}|axis",
     },
-    older_labels={"failed": "lost"},
 )

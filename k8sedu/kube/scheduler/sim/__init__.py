@@ -162,7 +162,6 @@ def simulate(  # noqa: D417 (the decorator adds the others)
     monitor_ms: Duration = 5_000,
     grace_period_ms: Duration | None = None,
     toleration_s: Duration = 300,
-    changes: Iterable[str] = (),
     duration_ms: Duration | None = None,
     faults: OneOrMoreFaults = (),
     processes: Processes = (),
@@ -189,7 +188,6 @@ def simulate(  # noqa: D417 (the decorator adds the others)
         seed: The seed of the generated workload and of all random choices.
         duration: Such as "90s". By default, a run lasts 30 s, or longer if its script needs it.
         duration_ms: The duration as a number.
-        changes: More lines of the script, each with a time.
         faults: More lines of the script.
         processes: Generator functions `(env, cluster)` that react to the run as SimPy processes;
             see `k8sedu.kube.scheduler.sim.processes.Controls`. What they do becomes part of
@@ -208,13 +206,13 @@ def simulate(  # noqa: D417 (the decorator adds the others)
     duration_ms = choose_duration_ms(plan, duration, cast("int | None", duration_ms))
     check_run(cell, duration_ms=duration_ms)
     NODES.check("nodes", nodes or 0)
-    failures, orders = split_faults_and_orders(plan + read_script(faults), changes)
+    failures, orders = split_faults_and_orders(plan + read_script(faults))
     run_settings = Settings(duration_ms=duration_ms, faults=failures, changes=orders, **settings)
     initial, arriving = read_inputs(objects, arrivals, nodes)
     inputs = choose_inputs(cell, initial, arriving, run_settings, seed=seed, nodes=nodes)
     _check_settings(inputs, run_settings)
     rehearsal = rehearse_processes(processes, inputs, run_settings, seed=seed, frames=frames)
-    failures, orders = split_faults_and_orders(rehearsal.faults, ())
+    failures, orders = split_faults_and_orders(rehearsal.faults)
     run_settings = run_settings._replace(faults=failures, changes=orders)
     rerun = partial(
         simulate,

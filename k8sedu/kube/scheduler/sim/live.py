@@ -49,7 +49,7 @@ class LiveSimulation:
 
     def run(self, faults: Sequence[Fault], duration_ms: int) -> Trace:
         """Return the run with this script. Its forks use this simulation, too."""
-        failures, orders = split_faults_and_orders(faults, ())
+        failures, orders = split_faults_and_orders(faults)
         settings = self.settings._replace(duration_ms=duration_ms, faults=failures, changes=orders)
         settings.checked(machine.name for machine in self.inputs.workload.machines)
         DURATION.check("duration_ms", duration_ms)

@@ -1,15 +1,14 @@
 """How the scheduler's scripts spell commands. `faults` declares the commands themselves.
 
-A command is a line of the script or of `changes`. As in every system, it can also be a request:
+A command is a line of the script. As in every system, it can also be a request:
 `at 5000 request "cordon n1"` is `at 5000 cordon n1`.
 """
 
 import re
-from collections.abc import Iterable
 
 from k8sedu.sim.cluster_lines import KindsWithoutControllers, refer_to_cluster
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
-from k8sedu.sim.grammar import KUBECTL_FORMS, FaultError, has_time, split_time
+from k8sedu.sim.grammar import KUBECTL_FORMS, FaultError, split_time
 from k8sedu.sim.kinds import Kind
 from k8sedu.sim.shared_faults import MACHINE_PHRASES, SHARED, request
 from k8sedu.trace import Frozen
@@ -123,16 +122,3 @@ def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, .
         return read_faults(lines, SYSTEM, start_us=start_us)
     except FaultError as error:
         raise OrderError(str(error)) from None
-
-
-def read_changes(changes: Iterable[str]) -> tuple[Fault, ...]:
-    """Parse the argument `changes`, in which every line has a time.
-
-    Raises:
-        OrderError: a line is not valid.
-    """
-    lines = script_lines(changes)
-    for line in lines:
-        if isinstance(line, str) and not has_time(line):
-            raise OrderError(f"got the change {line!r}, expected 'at MS COMMAND'")
-    return read_script(lines)

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.scheduler.releases import minor
-from k8sedu.kube.scheduler.sim.orders import SYSTEM, is_command, read_changes, read_script
+from k8sedu.kube.scheduler.sim.orders import SYSTEM, is_command, read_script
 from k8sedu.kube.scheduler.statuses import SchedulerError
 from k8sedu.kube.sim.settings import SchedulerSettings
 from k8sedu.loading.settings_classes import settings_class
@@ -173,15 +173,13 @@ class Settings(NamedTuple):
         }
 
 
-def split_faults_and_orders(
-    faults: OneOrMoreFaults, changes: Iterable[str]
-) -> tuple[tuple[Fault, ...], tuple[Fault, ...]]:
+def split_faults_and_orders(faults: OneOrMoreFaults) -> tuple[tuple[Fault, ...], tuple[Fault, ...]]:
     """Return faults and commands, each sorted by time. A `request` among the faults is a command.
 
     Raises:
         FaultError, OrderError: a fault or a command is not valid.
     """
-    lines = sorted(read_changes(changes) + read_script(faults), key=lambda fault: fault.at_us)
+    lines = sorted(read_script(faults), key=lambda fault: fault.at_us)
     return tuple(filterfalse(is_command, lines)), tuple(filter(is_command, lines))
 
 

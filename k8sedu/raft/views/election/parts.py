@@ -46,8 +46,4 @@ PARTS = Parts(
     arranged=frozenset({"servers", "votes", "logs", "timeline"}),
     fleeting="messages",
     details={LOG: "logs", STATE: "logs"},
-    older_labels={
-        r"^(old\+new|new|learner \S+?|[+−]\S+?)(?=:|$)": "config",
-        r"^t(\d+)$": r"term \1",
-    },
 )

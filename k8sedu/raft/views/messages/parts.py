@@ -23,5 +23,4 @@ PARTS = Parts(
     needs=dict.fromkeys(("times", *CONTENT), "lifelines"),
     things={"lane/([^/]+)/name": "lane/{}", r"([a-z]+/\d+)/text/\d": "{}"},
     arranged=frozenset(CONTENT),
-    older_labels={r"t\d+ \(empty\)": "no-op"},
 )

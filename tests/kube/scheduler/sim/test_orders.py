@@ -4,7 +4,7 @@ import pytest
 
 from k8sedu import scheduler
 from k8sedu.kube.scheduler.builders import node, pod
-from k8sedu.kube.scheduler.sim.orders import SYSTEM, OrderError, read_changes, read_script
+from k8sedu.kube.scheduler.sim.orders import SYSTEM, OrderError, read_script
 from k8sedu.sim.faults import Fault
 
 EXAMPLES = {
@@ -23,7 +23,7 @@ EXAMPLES = {
 
 @pytest.mark.parametrize("verb", EXAMPLES)
 def test_every_order_can_be_said_and_told_back(verb: str) -> None:
-    """The example of each order can be read and written back unchanged, both as a change and as a
+    """The example of each order can be read and written back unchanged, both as a line and as a
     request among faults.
     """
     line = f"at 5000 {EXAMPLES[verb]}"
@@ -31,7 +31,7 @@ def test_every_order_can_be_said_and_told_back(verb: str) -> None:
     (order,) = read_script(line)
     assert (order.kind, order.format(SYSTEM)) == (verb, line)
     assert order.format() == Fault.parse(line, SYSTEM).format() == request
-    assert read_changes([line]) == read_script(request) == read_script(Fault.parse(request))
+    assert read_script([line]) == read_script(request) == read_script(Fault.parse(request))
 
 
 def test_an_order_knows_its_node() -> None:
@@ -44,7 +44,6 @@ def test_an_order_knows_its_node() -> None:
 @pytest.mark.parametrize(
     ("line", "sentence"),
     [
-        ("cordon n1", "got the change 'cordon n1', expected 'at MS COMMAND'"),
         ("at 5 cordn n1", "'cordn', expected 'cordon NODE'"),
         ("at 5 taint n1 gpu", r"not valid, expected 'at MS taint NODE KEY\[=VALUE\]:EFFECT'"),
         ("at 5 label n1 disk", "'disk' is not valid, expected 'at MS label NODE KEY=VALUE'"),
@@ -55,12 +54,12 @@ def test_an_order_knows_its_node() -> None:
 def test_a_wrong_order_is_told(line: str, sentence: str) -> None:
     """The error contains the invalid order and the expected form."""
     with pytest.raises(OrderError, match=sentence):
-        read_changes([line])
+        read_script([line])
 
 
 def test_times_are_exact() -> None:
     """Half a millisecond is exactly 500 microseconds."""
-    assert read_changes("at 0.5 cordon n1")[0].at_us == 500
+    assert read_script("at 0.5 cordon n1")[0].at_us == 500
 
 
 def test_a_name_is_not_capitalized() -> None:

@@ -15,7 +15,7 @@ def test_promised_room_is_left_alone_and_given_back() -> None:
     trace = simulate(
         objects=[node("n1"), pod("low", cpu="4", priority=1, node="n1")],
         arrivals=[(500, pod("high", cpu="3", priority=9)), (700, pod("late", cpu="3"))],
-        changes=["at 2000 delete high"],
+        script=["at 2000 delete high"],
         duration_ms=6_000,
     )
     assert [step.detail.pod for step in trace.where("place") if step.time_us] == ["default/late"]

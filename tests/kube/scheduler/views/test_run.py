@@ -65,7 +65,7 @@ def trace() -> Trace:
     return scheduler.simulate(
         objects=nodes,
         arrivals=arrivals,
-        changes=changes,
+        script=changes,
         faults=["at 12000 crash n1"],
         duration_ms=80_000,
     )

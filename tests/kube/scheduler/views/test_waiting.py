@@ -36,7 +36,7 @@ def trace() -> Trace:
     return scheduler.simulate(
         objects=[builders.node("n1")],
         arrivals=arrivals,
-        changes=changes,
+        script=changes,
         duration_ms=20_000,
         release="1.32",
     )

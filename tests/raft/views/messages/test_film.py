@@ -138,11 +138,6 @@ def test_a_wrong_note_at_a_time_gets_the_diagrams_error() -> None:
         walk_through_write({"n1@150ms": "look"}, show="lifelines, appends")
 
 
-def test_a_note_at_a_time_beside_a_label_of_the_chart_gets_the_chart() -> None:
-    """Up to 0.8.0, each such note did."""
-    assert walk_through_write({"n1@100ms": "look"}, focus="AppendEntries").axis is not None
-
-
 def test_a_value_has_one_color_in_every_period() -> None:
     """Successive values differ, and the opening of a period agrees with the write before it."""
     writes = "; ".join(f"at {second}s c1: put a {second}" for second in (1, 2, 3))

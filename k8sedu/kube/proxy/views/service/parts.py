@@ -40,7 +40,6 @@ PARTS = Parts(
         "(node)/name": "node/(name|ip|zone|line)|rules|rule|client",
     },
     fleeting="connections",
-    older_labels={"failed": "lost"},
 )
 PARTS_WITH_DIRECT = replace(
     PARTS, ids={**PARTS.ids, "direct": "direct"}, needs={**PARTS.needs, "direct": "clients pods"}

@@ -31,7 +31,6 @@ PARTS = Parts(
         "((?:queue|pill|(?:node|rest)/[^/]+)/pod/.+)/name": "{}",
     },
     separator="[:,] ",
-    older_labels={"would be fuller": "is fuller", "allows no eviction": "is met"},
 )
 LEGEND = (
     Legend(Words("Pods of one owner, and their requests", "同一属主的 Pod 及其请求"), role="blue"),
