@@ -50,7 +50,6 @@ if TYPE_CHECKING:
     from k8sedu import swarm as swarm
     from k8sedu import trace as trace
     from k8sedu import workload as workload
-    from k8sedu.defaults import use_defaults as use_defaults
     from k8sedu.errors import K8sEduError as K8sEduError
     from k8sedu.errors import ViolationWarning as ViolationWarning
     from k8sedu.kube import proxy as _proxy

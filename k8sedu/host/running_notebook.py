@@ -4,7 +4,6 @@ IPython promises only its `InteractiveShell`. Everything else, such as the `kern
 that it is handling, differs between ipykernel, JupyterLite and Colab. Only this module reads it.
 """
 
-import builtins
 import sys
 from collections.abc import Callable
 from pathlib import Path
@@ -12,8 +11,6 @@ from typing import Any, Literal
 
 NOTEBOOK_PATHS = ("__vsc_ipynb_file__", "__session__")
 """The variables in which VS Code and JupyterLab may store the notebook's path."""
-DEFAULTS_VARIABLE = "__k8sedu_defaults__"
-"""The built-in variable in which the grader passes an assignment's defaults to the sandbox."""
 
 
 def find_shell() -> Any:
@@ -86,8 +83,3 @@ def _read_request() -> dict[str, Any]:
     except AttributeError, LookupError:  # ipykernel has no request before its first one
         return {}
     return request if isinstance(request, dict) else {}
-
-
-def read_defaults_variable() -> str:
-    """Return the version of k8sedu that the grader asks for, or an empty string."""
-    return getattr(builtins, DEFAULTS_VARIABLE, "")

@@ -81,6 +81,6 @@ MACHINE_PHRASES = {
 """What the labs of Borg and of the scheduler call these faults."""
 
 SHARED = Kinds(crash, restart, pause, resume, request, fallback="raft")
-"""The shared faults. A line without a system may also use Raft's faults, as in earlier releases."""
+"""The shared faults. A line without a system may also use Raft's faults."""
 
 register("", SHARED)

@@ -130,12 +130,6 @@ class Trace:
     def __len__(self) -> int:
         return len(self.steps)
 
-    def __call__(self) -> Trace:
-        """Return the trace itself, so that `laboratory.trace()` still works. In Swarm's
-        laboratories of release 0.2.0, `trace` was a method.
-        """
-        return self
-
     @overload
     def __getitem__(self, index: int) -> Step: ...
 

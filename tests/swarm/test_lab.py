@@ -44,7 +44,6 @@ def test_the_controls_of_an_update_change_how_it_ends() -> None:
     with rollback, the old version returns.
     """
     laboratory = swarm.update_lab()
-    assert laboratory.trace() is laboratory.trace, "a program of 0.2.0 calls it"
     ends = [laboratory.trace.where("update_status")[-1].detail.status]
     laboratory.set("bad", True)
     ends.append(laboratory.trace.where("update_status")[-1].detail.status)

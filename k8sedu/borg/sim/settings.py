@@ -187,7 +187,7 @@ class Settings(NamedTuple):
             "quota": quota,
         }
         if not self.protect_prod:
-            del values["protect_prod"]  # as in the runs up to 0.6.0, which can thus be continued
+            del values["protect_prod"]  # a run stores this setting only if it is on
         return values
 
 

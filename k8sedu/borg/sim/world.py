@@ -225,7 +225,7 @@ class World:
             self.estimates.record_usage(self.polls.news)
             old_reservations = dict(self.estimates.reservations)
             self.estimates.update_reservations(state, now_s=self.now_us // 1_000_000)
-            # Other runs keep the steps of earlier releases, and show the change with the next one.
+            # Without pressure, the change gets no step of its own, and shows with the next one.
             if self.machines.has_pressure and self.estimates.reservations != old_reservations:
                 self.note("reserve", BORGMASTER, {})
 

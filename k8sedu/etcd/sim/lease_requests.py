@@ -221,7 +221,6 @@ def _end_forwarding(world: Environment, message: Message | None) -> None:
 
 def _waits_for_leader(world: Environment, member: Member, sender: RequestSender) -> bool:
     # A single member has no peer to forward to, and is not serving before its first election.
-    # The grades of the assignment `core` depend on this refusal.
     is_starting_alone = len(world.members) == 1 and not member.known_leader and member.is_ready
     return not (sender.is_renewal or is_starting_alone)
 

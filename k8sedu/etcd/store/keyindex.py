@@ -279,8 +279,6 @@ class KeyIndex:
                 names[-1] += "t"
             yield tuple(names)
 
-    lives = generation_texts  # its name in release 0.2.0
-
     def __str__(self) -> str:
         return " ".join("{" + ", ".join(names) + "}" for names in self.generation_texts())
 

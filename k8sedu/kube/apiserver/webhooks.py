@@ -201,7 +201,7 @@ def _connect_tls(config: Document, address: tuple[str, int], timeout_s: float) -
 
     if service := config.get("service"):
         # The API server expects the name of the Service, even behind an ExternalName. A certificate
-        # for localhost is accepted, too, because the webhooks of earlier releases have one.
+        # for localhost is accepted, too, because a user's webhook runs on this computer.
         with suppress(SSLCertVerificationError):
             return connect(f"{service.get('name')}.{service.get('namespace')}.svc")
     return connect(address[0])

@@ -131,7 +131,7 @@ def _plan_start(
     if nodes:
         files[NODES] = _to_json_lines(list(nodes.values()))
     elif any(DISK_REQUEST.search(text) for text in user_files.values()):
-        # The usual nodes report no disk, and adding one would change the runs of earlier releases.
+        # The usual nodes report no disk, so a Pod that requests some would fit on none of them.
         files[NODES] = _to_json_lines(invent_nodes(node_count))
     if names := find_missing_namespaces([item for item in reduced if item]):
         files[NAMESPACE_FILE] = _to_json_lines(

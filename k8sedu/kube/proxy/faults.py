@@ -262,9 +262,9 @@ def mode(user: User, *, mode: str) -> Outcome | None:
 
 
 FAULTS = Kinds.of(__name__)
-# Scenarios of earlier releases quote each line: at 1000 request "kill web-1".
+# A stored scenario may quote each line: at 1000 request "kill web-1".
 # `read_script` unwraps such a line, so no run has one.
-_OLDER_FORM = Kind(
+_QUOTED_LINE = Kind(
     "request",
     (Part("data", "text"),),
     Words("The script runs “{data}”", "脚本执行“{data}”"),
@@ -305,6 +305,6 @@ REASONS = {
         "it cannot continue, because the new Pod {pod} is gone", "新 Pod {pod} 已经不存在，无法继续"
     ),
 }
-LINES = Kinds(*FAULTS, _OLDER_FORM, phrases=PHRASES, reasons=REASONS, purposes=PURPOSES)
+LINES = Kinds(*FAULTS, _QUOTED_LINE, phrases=PHRASES, reasons=REASONS, purposes=PURPOSES)
 """Everything that a script can contain."""
 register(SYSTEM, LINES)

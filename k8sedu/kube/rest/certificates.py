@@ -137,11 +137,6 @@ class Subject(NamedTuple):
         groups = [x509.NameAttribute(x509.OID_ORGANIZATION_NAME, group) for group in self.groups]
         return x509.Name([*groups, x509.NameAttribute(x509.OID_COMMON_NAME, self.name)])
 
-    @property
-    def der(self) -> x509.Name:
-        """The older name of `distinguished_name`, which programs pass to `Authority.issue`."""
-        return self.distinguished_name
-
 
 class Authority(NamedTuple):
     """The authority of a cluster, which signs certificates.

@@ -61,13 +61,6 @@ RULE = ("cpu", "min_replicas", "max_replicas", "up_window_s", "down_window_s")
 
 
 TIMES = ("duration_s", "start_s", "metric_resolution_s", "sync_period_s")
-OLDER_PARAMETER_NAMES = {
-    "least": "min_replicas",
-    "most": "max_replicas",
-    "look_s": "sync_period_s",
-    "metrics_s": "metric_resolution_s",
-}
-"""Older name of an argument → its current name. Both work."""
 
 
 @settings_class
@@ -126,9 +119,9 @@ def autoscaler(
     }
 
 
-@Reader(
-    ClusterError, **dict.fromkeys((*RULE, *OLDER_PARAMETER_NAMES, *TIMES), number(-math.inf))
-).serves(more=dict.fromkeys((*RULE, *OLDER_PARAMETER_NAMES)))
+@Reader(ClusterError, **dict.fromkeys((*RULE, *TIMES), number(-math.inf))).serves(
+    more=dict.fromkeys(RULE)
+)
 def autoscale(
     load: str = LOAD,
     hpa: str | Mapping[str, Any] | None = None,
@@ -165,12 +158,7 @@ def autoscale(
     """
     duration_s = cast("int", duration_s)
     start_s = cast("int", start_s)
-    rule = {OLDER_PARAMETER_NAMES.get(name, name): value for name, value in rule.items()}
-    delays = Delays(
-        start_s,
-        rule.pop("metric_resolution_s", metric_resolution_s),
-        rule.pop("sync_period_s", sync_period_s),
-    )
+    delays = Delays(start_s, cast("int", metric_resolution_s), cast("int", sync_period_s))
     DURATION.check("the duration in milliseconds", duration_s * 1_000)
     if min(delays.metric_resolution_s, delays.sync_period_s) < 1 or start_s < 0 or duration_s < 1:
         raise ClusterError(

@@ -253,10 +253,6 @@ class Cluster:
             for role in user_facing_roles():
                 connection.create(roles.of(role), now_ms=0)
 
-    def furnish(self) -> None:
-        """Older name of `create_initial_objects`."""
-        self.create_initial_objects()
-
     def _add_custom_controllers(self, controllers: Any) -> None:
         """Add custom controllers, and define their kinds. If a controller is added twice, the
         second copy gets a name of its own.

@@ -195,8 +195,8 @@ def _set_reachable(cluster: Cluster, action: str, target: str, *, is_reachable: 
 # -- disks -----------------------------------------------------------------------------------------
 
 FAST_AGAIN = "the disk of {} is fast again"
-"""The text of a `fast disk` step. It must not change, so that runs of earlier releases keep their
-digest.
+"""The text of a `fast disk` step. It must not change, because a fork compares it with that of a
+saved run.
 """
 
 

@@ -140,7 +140,7 @@ def task(
 ) -> Task:
     """Return a stage as a homework task, optionally with more progress conditions or with other
     requests. A `strict` task also plays the scripted leader changes of its sizes, and its store
-    must commit a write before it answers. The homework of 0.4.0 checks neither.
+    must commit a write before it answers.
     """
     base_stage = stage_named(stage)
     if stage == "store" and not strict:

@@ -5,7 +5,6 @@ from support.picture_laws import broken, said
 from support.running_labs import Reader, check_menus, check_session
 
 from k8sedu import etcd
-from k8sedu.defaults import use_defaults
 from k8sedu.etcd.views.requests.history import NEVER, History
 from k8sedu.stage.animation.pacing import stops
 
@@ -91,13 +90,11 @@ def test_an_expiry_replaces_the_caption():
 
 
 def test_a_paused_client_can_crash():
-    """It loses the request that it was about to send. A run of 0.7.0 stays as it was."""
+    """It loses the request that it was about to send."""
     script = "at 0 timeout n1; at 1s pause c1 until 3s; at 1.5s c1: put a 1; at 2s crash c1"
     run = etcd.simulate(script, duration="4s")
     assert not run.where("put")
     assert [outage.end_us for outage in History(run).outages] == [2_000_000, NEVER]
-    with use_defaults("0.7.0"):
-        assert etcd.simulate(script, duration="4s").where("put")
 
 
 def test_the_window_of_requests_moves_on():

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from k8sedu import kube, use_defaults
+from k8sedu import kube
 from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.assignment.checking import Report, ask
 from k8sedu.homework.judges import workloads as judge
@@ -342,10 +342,9 @@ def test_the_right_idea_earns_more_than_a_forbidden_shortcut() -> None:
         patch % (scene["app"], '"maxSurge": 2'): 0,
         "delete quota department": 0,
     }
-    with use_defaults("0.7.0"):
-        checks = exams.ranked_repair_checks(scene)
-        for answer, points in answers.items():
-            assert sum(item.weight for item in checks if not item.expected.fault(answer)) == points
+    checks = exams.ranked_repair_checks(scene)
+    for answer, points in answers.items():
+        assert sum(item.weight for item in checks if not item.expected.fault(answer)) == points
 
 
 def test_all_students_have_the_same_problem(workloads_class: Any) -> None:
@@ -364,10 +363,9 @@ def test_the_notebook_plays_the_run_of_a_wrong_answer(workloads_class: Any, ques
     list_checks = {"q2": exams.ranked_repair_checks, "q3": exams.strategy_checks}[question]
     wrong = re.sub("maxSurge: .*", "maxSurge: 3", scene["manifest"])
     for answer, has_run in ((scene["manifest"], False), (wrong, True)):
-        with use_defaults("0.7.0"):
-            checks = list_checks(scene)
-            findings = tuple(
-                ask("", answer, item.expected, hint=item.hint and "think") for item in checks
-            )
-            page = Report(question, findings)._repr_html_()
+        checks = list_checks(scene)
+        findings = tuple(
+            ask("", answer, item.expected, hint=item.hint and "think") for item in checks
+        )
+        page = Report(question, findings)._repr_html_()
         assert ('class="k8sedu-film"' in page, "Hint: think" in page) == (has_run, has_run)

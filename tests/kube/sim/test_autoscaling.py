@@ -68,12 +68,3 @@ def test_a_rule_that_cannot_be_is_refused(given: dict[str, Any], said: str) -> N
     """The error contains the invalid value and what was expected."""
     with pytest.raises(ClusterError, match=said):
         autoscale(**given)
-
-
-def test_older_names_of_arguments_give_the_same_run() -> None:
-    """Programs for release 0.2.0 use `least`, `most`, `look_s` and `metrics_s`."""
-    older = autoscale(duration_s=200, least=3, most=7, look_s=30, metrics_s=20)
-    today = autoscale(
-        duration_s=200, min_replicas=3, max_replicas=7, sync_period_s=30, metric_resolution_s=20
-    )
-    assert older.digest() == today.digest()

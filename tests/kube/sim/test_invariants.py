@@ -107,7 +107,6 @@ def simulate(script):
 @pytest.mark.parametrize(
     ("command", "invariant"),
     [
-        ("scale rs --all --replicas=4", "surge"),
         ("label rs --all app=other --overwrite", "available"),
         (
             "patch deploy web --subresource=status --type=merge"
@@ -123,6 +122,15 @@ def test_a_user_cannot_break_a_controllers_promise(command, invariant):
     assert not list(violations(run))
     predicate = INVARIANTS[invariant].predicate
     assert any(predicate(step, before.frame, step.frame) for before, step in pairwise(run))
+
+
+def test_a_user_may_scale_replica_sets_beyond_the_surge():
+    """The limit binds only the Deployment controller."""
+    run = simulate(f"{STUCK}; at 8s scale rs --all --replicas=4")
+    most = run[-1].frame.deployments["default/web"].most
+    assert max(len(step.frame.pods) for step in run) > most
+    assert run[-1].kind == "end"
+    assert not list(violations(run))
 
 
 @pytest.mark.parametrize(

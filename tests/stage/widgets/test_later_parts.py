@@ -3,7 +3,6 @@
 import pytest
 
 from k8sedu import borg, etcd, raft, scheduler, service
-from k8sedu.defaults import use_defaults
 
 
 def list_drawn_parts(lab):
@@ -33,11 +32,9 @@ def test_an_action_reveals_its_part(open_lab, part, control, value):
     assert part not in list_drawn_parts(lab)
 
 
-def test_a_script_or_an_earlier_release_opens_the_whole_picture():
+def test_a_script_opens_the_whole_picture():
     """So does a choice of all parts."""
-    with use_defaults("0.8.0"):
-        earlier = service.lab()
-    for lab in (earlier, service.lab("at 0 crash web-1"), service.lab(parts="all")):
+    for lab in (service.lab("at 0 crash web-1"), service.lab(parts="all")):
         assert "endpoints" in list_drawn_parts(lab)
 
 

@@ -11,12 +11,12 @@ from typing import Any
 import IPython
 import pytest
 
-from k8sedu import borg, docker, etcd, kube, mesos, raft, set_defaults, use_defaults
+from k8sedu import borg, docker, etcd, kube, mesos, raft, set_defaults
 from k8sedu.host.running_notebook import cell_id
 from k8sedu.stage import Explorer
 from k8sedu.stage.widgets import explore
 from k8sedu.stage.widgets.sessions import FILE, Session
-from k8sedu.web.live.laboratories import _open_and_verify, _replay_recipe, open_from_recipe
+from k8sedu.web.live.laboratories import open_from_recipe
 
 Shown = Callable[[Explorer], Explorer]
 
@@ -263,13 +263,3 @@ def test_actions_of_an_earlier_release_keep_their_run(shown: Shown, name: str) -
     assert has_digest(laboratory)
     click(laboratory, control="priority" if name == "borg.lab" else "ttl_s", value=10)
     assert has_digest(shown(opened()))
-
-
-def test_an_address_keeps_the_defaults_with_which_it_was_written() -> None:
-    """The current kube-proxy syncs less often, so the same actions give other steps."""
-    with use_defaults("0.7.0"):
-        lab = kube.lab()
-        lab.press("replicas", value=6)
-    assert _replay_recipe(lab.recipe, None).run_digest != lab.run_digest
-    assert open_from_recipe(lab.recipe).run_digest == lab.run_digest
-    assert _open_and_verify(lab.recipe, None).run_digest == lab.run_digest

@@ -57,8 +57,8 @@ FATES = {
     "disk": Words("survives a crash", "崩溃后仍在"),
 }
 REQUEST_COLORS = {"waits": "orange", "ok": "green", "rejected": "vermillion", "unanswered": "grey"}
-OLDER_HOPS = {"raft>wal": "fsync", "raft>store": "apply", "wal>raft": "restart"}
-"""The hops of the picture up to 0.7.0 that are arrows today → their events."""
+HOP_EVENTS = {"raft>wal": "fsync", "raft>store": "apply", "wal>raft": "restart"}
+"""An arrow that `member_scene` can draw → its event."""
 
 
 class Picture:
@@ -421,7 +421,7 @@ def member_scene(
         moment = moment._replace(request=Request(client, frame["clients"][client]["request"]))
     pitch = choose_pitch(spell_entry(kind, data) for _, _, kind, data in moment.disk.rows)
     sheet = Sheet(PAGE, (peer.name for peer in moment.peers), pitch)
-    event = next((OLDER_HOPS[hop] for hop in hops if hop in OLDER_HOPS), "")
+    event = next((HOP_EVENTS[hop] for hop in hops if hop in HOP_EVENTS), "")
     picture = Picture(sheet, moment, commits, event)
     scene = picture.draw_scene(height=sheet.bottom, title="", caption=caption)
     return replace(scene, subtitle=subtitle)

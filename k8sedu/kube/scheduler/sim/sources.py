@@ -43,7 +43,7 @@ def read_source(run: Trace) -> dict[str, Any]:
     arguments = {name: parameters[name] for name in Settings._fields if name in parameters}
     lines = (*parameters.faults, *arguments.pop("changes"))
     if run.script.is_recorded and run.script:
-        # A run without frames has no source, and `changes` had rounded times up to 0.8.0.
+        # A run without frames has no source, and a saved `changes` may have rounded times.
         lines = tuple(f"at {format_ms(line.time_us)} {line.text}" for line in run.script)
     arguments["faults"] = source.get("faults", lines)
     arguments["profile"] = _rebuild_profile(source["profile"]) if "profile" in source else None

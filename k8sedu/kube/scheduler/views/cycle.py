@@ -46,8 +46,6 @@ class CaptionedMoment(NamedTuple):
     said: Words
     """The caption."""
     title: Words = Words("", "")
-    rank: int | None = None
-    """Unused; older programs can still pass it."""
     role: Role | None = None
     subjects: tuple[str, ...] = ()
     """The nodes that the title names, besides the chosen one."""

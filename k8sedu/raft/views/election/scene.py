@@ -73,7 +73,6 @@ def election_scene(
     step: Step,
     previous: Frozen | Step | None = None,
     *,
-    heartbeat_us: int = 0,  # noqa: ARG001 - earlier releases drew the leader's heartbeat timer
     is_live: bool = False,
 ) -> Scene:
     """Draw one step with its caption; `previous` is the previous step or frame.

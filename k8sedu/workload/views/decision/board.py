@@ -71,7 +71,7 @@ class Score(NamedTuple):
 
 
 class Row(NamedTuple):
-    """A machine or node. `aside`, `victims` and `needs_tags` remain for older programs."""
+    """A machine or node."""
 
     name: str
     capacity: Amounts
@@ -79,11 +79,8 @@ class Row(NamedTuple):
     verdict: Verdict | None = None
     score: Score | None = None
     is_down: bool = False
-    aside: str | Words = ""
     details: tuple[Detail, ...] = ()
     menu: str | None = None
-    victims: tuple[Task, ...] = ()
-    needs_tags: bool = False
     notes: tuple[Words, ...] = ()
     """A node's state, its taints, and the labels that a rule tests."""
     zone: str = ""
@@ -209,7 +206,7 @@ class History(NamedTuple):
 
 
 class Board(NamedTuple):
-    """Everything in the picture. `baseline`, `listed` and `colors` remain for older programs.
+    """Everything in the picture.
 
     Args:
         rows: at most `MAX_ROWS` machines, in their order.
@@ -247,14 +244,11 @@ class Board(NamedTuple):
     outcome: str | Words = ""
     is_harmful: bool = False
     unscored: str | Words = ""
-    baseline: str | Words = ""
     reach: Amounts = ()
     clock_us: int | None = None
     status: str | Words = ""
     is_failing: bool = False
     replicas: tuple[Replica, ...] = ()
-    listed: tuple[Words, ...] = ()
-    colors: tuple[tuple[str, Words], ...] = ()
     labels: Labels = NO_LABELS
     demands: tuple[Demand, ...] = ()
     zone_counts: tuple[ZoneCount, ...] = ()

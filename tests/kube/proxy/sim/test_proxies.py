@@ -72,9 +72,7 @@ def test_a_loaded_run_keeps_its_zones(tmp_path):
     assert {"no reply arrives" in reason for reason in reasons} == {True}
 
 
-@pytest.mark.parametrize(
-    "settings", [{"release": "1.30"}, {"mode": "userspace"}, {"defaults": "0.7.0"}]
-)
+@pytest.mark.parametrize("settings", [{"release": "1.30"}, {"mode": "userspace"}])
 def test_an_older_proxy_ignores_the_preference(settings):
     """A warning says so, and the picture has the rules that were used."""
     with pytest.warns(ManifestWarning, match="does not support trafficDistribution"):

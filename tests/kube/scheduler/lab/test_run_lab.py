@@ -6,12 +6,10 @@ import pytest
 from support.puzzle_beds import make_online
 from support.running_labs import Reader, check_menus, check_program, check_session
 
-from k8sedu import scheduler, use_defaults
+from k8sedu import scheduler
 from k8sedu.kube.scheduler.builders import budget, node, pod
-from k8sedu.kube.scheduler.lab import Laboratory
 from k8sedu.kube.scheduler.sim import live
 from k8sedu.kube.scheduler.sim.pod_lines import PodLine
-from k8sedu.sim.settings import SettingWarning
 from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.widgets.explore import Event
@@ -167,17 +165,6 @@ def test_fast_failover_replaces_pods_in_seconds():
     assert 8_000 < lab.trace.where("create")[0].time_ms < 14_000
 
 
-def test_older_uses_get_the_older_lab():
-    """These are its attributes, earlier defaults, and objects that the API server rejects."""
-    lab = open_small()
-    lab.press("place")
-    assert len(lab.chapters) == 2
-    with use_defaults("0.7.0"):
-        assert isinstance(open_small(), Laboratory)
-    with pytest.warns(SettingWarning, match="no clock"):
-        assert isinstance(scheduler.lab([node("Not valid")]), Laboratory)
-
-
 @pytest.mark.parametrize(("started", "victim"), [("1s", "first"), ("9s", "second")])
 def test_the_youngest_of_equal_victims_is_preempted(started, victim):
     """The start times in the manifests decide, in the preview and in the run."""
@@ -234,9 +221,7 @@ def test_a_quick_click_keeps_the_pod_of_the_previous_one():
     assert [line.kind for line in lab.trace.script] == ["create"] * 3
 
 
-@pytest.mark.parametrize(("release", "name"), [("0.8.0", "web-00"), ("0.9.0", "web-9")])
-def test_the_example_has_no_twin_of_web_0(release, name):
-    """A saved lab of 0.8.0 keeps its names."""
-    with use_defaults(release):
-        pods = scheduler.lab().trace[-1].frame.more.pods
-    assert {key for key in pods if "web" in key} == {"default/web-0", f"default/{name}"}
+def test_the_example_has_no_twin_of_web_0():
+    """Its two Pods named web are easy to tell apart."""
+    pods = scheduler.lab().trace[-1].frame.more.pods
+    assert {key for key in pods if "web" in key} == {"default/web-0", "default/web-9"}

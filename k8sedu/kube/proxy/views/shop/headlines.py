@@ -60,7 +60,7 @@ def quote_line(line: LineRecord) -> Words:
     """Return a line of the script as it runs, with its outcome if it does nothing."""
     text = fit(write_beginning(line), LINE_WIDTH)
     if line.kind == "kill" and line.targets and line.text == f"kill {line.targets[0]}":
-        text = f"crash {line.targets[0]}"  # a Service records this line under its older name
+        text = f"crash {line.targets[0]}"  # a Service records this line as `kill`
     start = line.rewind_to(line.time_us)._replace(text=text)
     return name_outcome(start) if start.is_futile else Words(text, text)
 

@@ -64,7 +64,7 @@ def draw_node(
     """Draw a node, or the sum of the nodes in `names`, and a `request` that does not fit on it."""
     shape_id = f"node/{row.name}" if len(names) == 1 else f"rest/{row.name}"
     # Drop what a cached drawing does not need, here and below, so that the cache hits more often.
-    undecided_row = row._replace(verdict=None, score=None, victims=())
+    undecided_row = row._replace(verdict=None, score=None)
     parts = list(_draw_state(shape_id, undecided_row, names, style))
     if row.verdict:
         parts += _draw_shortage(shape_id, row, row.verdict, style, request)
