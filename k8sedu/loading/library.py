@@ -6,8 +6,8 @@ This is an allow-list, so a new or renamed folder stays hidden until it is added
 LIBRARY = (
     *("borg", "docker", "etcd", "kube", "mesos", "protocol", "raft", "swarm", "workload"),
     *("host", "loading", "puzzles", "sim", "stage", "text", "trace"),
-    *("__init__.py", "corrections.py", "defaults.py", "errors.py", "language.py", "limits.py"),
-    "versions.py",
+    *("__init__.py", "errors.py", "language.py", "limits.py"),
+    *("own_releases.py", "releases.py", "versions.py"),
 )
 """The models, their views, and what they import."""
 
