@@ -53,7 +53,7 @@ def cell_id() -> str:
     """Return the notebook and the id of the cell that is running, or an empty string if the kernel
     does not say which one that is.
 
-    A lesson that runs earlier cells itself puts their id into `shell.k8sedu_cell_id`.
+    A program that runs cells itself puts their id into `shell.k8sedu_cell_id`.
     """
     metadata = _read_request().get("metadata") or {}
     cell = getattr(find_shell(), "k8sedu_cell_id", "") or metadata.get("cellId")

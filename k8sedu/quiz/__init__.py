@@ -5,7 +5,7 @@ Read in this order:
 1. `model`: topics, variants, questions and choices
 2. `topics`: one module for each topic; the models compute the answers
 3. `seeds`, `variants`, `balance`, `exam`: drawing different variants from a seed, and saving them
-4. `edition`: the variants in one language, as the writers get them
+4. `edition`: the variants in one language, as the writers get them; `sheet_codes`: their codes
 5. `typesetting`, `sheets`: PDF; `markup`, `moodle`, `qti`: Moodle and Canvas
 6. `replacing`: which existing files a new one may replace
 

@@ -3,8 +3,9 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from k8sedu.language import LANGUAGES, Words, localize
+from k8sedu.language import Words, localize
 from k8sedu.quiz.model import Choice, Question, Text, Topic, Variant
+from k8sedu.quiz.sheet_codes import list_coded_words
 from k8sedu.sim.seeds import derive
 
 CORRECT = Words("Correct. {}", "正确。{}")
@@ -48,15 +49,7 @@ class Edition(NamedTuple):
         that the sheet asks, because another release may draw other questions from the same seed.
         It is the same in both languages, and for any number of variants.
         """
-        situations: list[Text] = []
-        questions: list[Text] = []
-        for section, topic in zip(variant.sections, self.topic.parts or (self.topic,), strict=True):
-            situation = _spell_for_code(section.situation, topic)
-            situations += [situation, section.listing, section.description]
-            for question in section.questions:
-                texts = (question.text, *(choice.text for choice in question.choices))
-                questions += [_spell_for_code(text, topic) for text in texts]
-        words = (localize(text, code) for text in situations + questions for code in LANGUAGES)
+        words = list_coded_words(variant, self.topic)
         return f"{self.code}-{derive(self.seed, 'sheet', *words) >> 48:04X}"
 
     def translate(self, text: Text, *values: object) -> str:
@@ -75,15 +68,6 @@ class Edition(NamedTuple):
         rows = [_list_entries(number, variant) for number, variant in enumerate(self.variants, 1)]
         for number, column in enumerate(zip(*rows, strict=False), 1):
             yield number, list(column)
-
-
-def _spell_for_code(text: Text, topic: Topic) -> Text:
-    """Return a text as the code of a sheet counts it. Some printed sheets have another Chinese word
-    for etcd's revision, and must still match their key.
-    """
-    if isinstance(text, Words) and topic.name in {"revisions", "transactions", "leases"}:
-        return text._replace(zh=text.zh.replace("修订版本", "版本号"))
-    return text
 
 
 def _list_entries(number: int, variant: Variant) -> Iterator[Entry]:

@@ -32,7 +32,7 @@ CHINESE_WORDS = {
     "the Chinese term": r"[的在是个] (?:term|revision|leader|link shard)\b|（term ",
 }
 """What the Chinese lessons use → what it replaces."""
-OLDER_CHINESE = ("k8sedu.course.notes.", "k8sedu.quiz.former_words")
+OLDER_CHINESE = ("k8sedu.course.notes.", "k8sedu.quiz.sheet_codes")
 """Modules that quote a learner's notes, or the sheets of an earlier release."""
 
 ANY_PLURAL = re.compile(r" (more )?(?!Axes|takes)([A-Za-z]{2,}s|children|are|have|were)\b(?!\.\w)")

@@ -17,5 +17,4 @@ Lessons use it through `k8sedu.course.lessons`.
 - `progress`: what a reader has done
 - `navigation`: the next lesson on the path, and the map
 - `outdated`: what an outdated copy of a lesson shows instead of its steps
-- `resume`: continue a lesson in a new kernel
 """

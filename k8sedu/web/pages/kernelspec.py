@@ -16,14 +16,6 @@ FOLDER_LAST = [
 them.
 """
 
-RESUME_ARGUMENT = (
-    "--InteractiveShellApp.exec_lines=__import__('k8sedu.course.steps.resume',"
-    " fromlist=['*']).install(get_ipython())"
-)
-"""The argument that adds `k8sedu.course.steps.resume` to a kernel of your own. The kernel of
-`k8sedu lab` does not have it, because it would run edited cells without being asked.
-"""
-
 
 def write(folder: Path) -> None:
     """Write a kernel called python3 for this Python into a folder for `JUPYTER_PATH`. It takes
