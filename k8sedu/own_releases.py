@@ -32,6 +32,11 @@ def is_same_release(first: str, second: str) -> bool:
     return first.split(".")[:2] == second.split(".")[:2]
 
 
+def rank_release(version: str) -> tuple[int, ...]:
+    """Return the key by which releases are ordered."""
+    return tuple(map(int, version.split(".")[:2]))
+
+
 def is_this_release(version: str) -> bool:
     """Return True if this installation gives the same results as that version."""
     return is_same_release(version, k8sedu.__version__)

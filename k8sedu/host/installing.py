@@ -1,6 +1,6 @@
 """Say how to install a missing part, with the commands of the user's own system.
 
-k8sedu is on no package index, so no command names k8sedu itself: a third party could publish a
+k8sedu is on no package index, so no command asks one for k8sedu: a third party could publish a
 package with that name. A command names the missing packages, and installs them into the Python
 that runs now, with the tool that manages its environment: pip, uv or conda.
 
@@ -220,6 +220,22 @@ def install_hint_for_packages(*names: str) -> str:
             [_format_requirement(name, CONDA_NAMES.get(name)) for name in names]
         )
     return f"{_name_python()} -m pip install {requirements}"
+
+
+def write_commands_for_release(release: str, commit: str) -> list[str]:
+    """Return the commands that install a release from the user's clone into a new environment in
+    the current folder, and then the one that starts it.
+    """
+    root = Path(__file__).resolve().parents[2]
+    clone = root.as_uri() if (root / ".git").exists() else "file:///PATH/TO/YOUR/CLONE"
+    folder = f"k8sedu-{release}"
+    programs = f".\\{folder}\\Scripts\\" if is_windows() else f"./{folder}/bin/"
+    extras = "homework" if sys.platform == "linux" else "homework,sandbox"
+    return [
+        f"{_name_python()} -m venv {folder}",
+        f'{programs}python -m pip install "k8sedu[{extras}] @ git+{clone}@{commit}"',
+        f"{programs}k8sedu homework --help",
+    ]
 
 
 def installer() -> str:

@@ -6,13 +6,20 @@ import json
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from k8sedu.own_releases import rank_release
+
 HERE = Path(__file__).parent
-RELEASES = sorted(path for path in HERE.iterdir() if path.name[:1].isdigit())
+FOLDERS = sorted(
+    (path for path in HERE.iterdir() if path.name[:1].isdigit()),
+    key=lambda path: rank_release(path.name),
+)
+RELEASES = [folder for folder in FOLDERS if (folder / "editions.txt").is_file()]
+"""The folders without that of the coming release, which has only its new formats so far."""
 
 
 def stored(pattern: str) -> list[Path]:
     """Return the files of all releases that match, such as `traces/*`."""
-    return sorted(path for release in RELEASES for path in release.glob(pattern))
+    return sorted(path for release in FOLDERS for path in release.glob(pattern))
 
 
 def name_of(path: Path) -> str:

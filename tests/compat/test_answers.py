@@ -1,7 +1,7 @@
 """Tests that an answer to a released assignment never earns fewer points than its release gave.
 
-The checks of an edition are frozen, but the models that they run are not. `--accept` does not apply
-here.
+`grade --upgrade` grades such an answer with today's models, and with the edition in the class's
+record. `--accept` does not apply here.
 """
 
 import tomllib
@@ -13,11 +13,13 @@ from typing import NamedTuple
 import pytest
 
 from compat.stored import name_of, read_digests, stored
-from k8sedu.homework.assignment.assignment import Assignment, load
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import Assignment, assemble, load
 from k8sedu.homework.assignment.checking import Claim, ask, intercepting_checks
 from k8sedu.homework.marking.marking import mark
+from k8sedu.homework.record.store import Store
 from k8sedu.homework.submissions.owners import Owner
-from k8sedu.homework.submissions.sources import find_for_owners
+from k8sedu.homework.submissions.sources import SAVED_ASSIGNMENT_FILE, find_for_owners
 from tests.homework.conftest import hand_in
 
 
@@ -48,10 +50,17 @@ ANSWERS = [answer for file in stored("answers/*.toml") for answer in read_answer
 
 @cache
 def load_released_edition(file: Path) -> Assignment:
-    """Find the edition to which a file of answers belongs, as `grade` does."""
+    """Find the edition for a file of answers, as `grade --upgrade` does: in the record of a class,
+    or else in the package.
+    """
     edition = read_digests(file.parents[1].name)[f"{file.stem}.ipynb"][:12]
-    assignment = load(find_for_owners([Owner("s1", 7, file.stem, edition)]))
-    assert assignment.edition == edition, "the package has lost the released edition"
+    results = file.parents[1] / f"homework-{file.stem}" / "g.results"
+    if not results.is_dir():
+        return load(find_for_owners([Owner("s1", 7, file.stem, edition)]))
+    store = Store(results)
+    content = store.read_file(store.list_copies()[SAVED_ASSIGNMENT_FILE])
+    assignment = assemble(nb.parse(content, name=f"{file.stem}.ipynb"))
+    assert assignment.edition == edition
     return assignment
 
 

@@ -1,43 +1,69 @@
-"""Tests that every released edition of the course's assignments is still in the package."""
+"""Tests that the class of an earlier release is recognized, and that its release can be found."""
 
 import hashlib
-import io
-import runpy
-import zipfile
+import json
+import re
+import subprocess
 from pathlib import Path
 
 import pytest
 
-from compat.stored import read_digests
-from k8sedu.homework.assignment.assignment import load
+from compat.stored import HERE, RELEASES, read_digests
+from k8sedu.homework.assignment.assignment import load, sent_given
+from k8sedu.homework.assignment.released_by import UNVERSIONED, list_unversioned_editions
 from k8sedu.homework.submissions import sources
-from k8sedu.homework.submissions.owners import Owner
+from k8sedu.own_releases import COMMITS, find_commit, is_this_release, rank_release
 
-ROOT = Path(__file__).parents[2]
-RELEASES = sorted(folder.name for folder in Path(__file__).parent.glob("[0-9]*"))
-
-
-@pytest.fixture(scope="module")
-def packaged() -> set[str]:
-    """Return the SHA-256 of each file in the wheel's archive of assignments."""
-    content = runpy.run_path(str(ROOT / "hatch_build.py"))["packed"](ROOT / "notebooks/homework")
-    with zipfile.ZipFile(io.BytesIO(content)) as archive:
-        return {hashlib.sha256(archive.read(name)).hexdigest() for name in archive.namelist()}
+ROOT = HERE.parents[1]
+QUESTIONS = json.loads((HERE / UNVERSIONED / "questions.json").read_text(encoding="utf-8"))
+"""Each assignment of that release → its points, and a hash of the parameters for three seeds."""
 
 
-@pytest.mark.parametrize("release", RELEASES)
-def test_every_released_edition_is_packaged(release: str, packaged: set[str]) -> None:
-    """A class in the middle of its term needs the very bytes that it was released from."""
-    lost = [file for file, digest in read_digests(release).items() if digest not in packaged]
-    assert not lost, f"copy the released {lost} into notebooks/homework/earlier/{release}/"
+def test_each_shipped_edition_names_its_last_release() -> None:
+    """Several releases may have shipped the same edition."""
+    expected = {
+        digest[:12]: folder.name
+        for folder in RELEASES
+        if rank_release(folder.name) <= rank_release(UNVERSIONED)
+        for file, digest in read_digests(folder.name).items()
+        if file.endswith(".ipynb")
+    }
+    assert list_unversioned_editions() == expected
 
 
-@pytest.mark.parametrize("release", RELEASES)
-def test_every_released_edition_is_found(release: str) -> None:
-    """The edition in a student's notebook leads to an assignment that still loads."""
-    editions = {file: digest[:12] for file, digest in read_digests(release).items()}
-    notebooks = [file for file in editions if file.endswith(".ipynb")]
-    assert notebooks
-    for file in notebooks:
-        owner = Owner("ada", 7, Path(file).stem, editions[file])
-        assert load(sources.find_for_owners([owner])).edition == owner.edition, file
+@pytest.mark.parametrize("assignment", QUESTIONS)
+def test_a_class_without_a_kept_notebook_keeps_its_questions(assignment: str) -> None:
+    """`grade --upgrade` grades such a class with today's edition (`has_current_questions`)."""
+    name, language = assignment.split()
+    edition = load(sources.find(name, language=language))
+    points = [f"{cell.grade_id}={cell.points:g}" for cell in edition.notebook.cells if cell.grade]
+    given = [sent_given(edition.namespace(student="ada", seed=seed)) for seed in (1, 2, 3)]
+    digest = hashlib.sha256(json.dumps(given, sort_keys=True).encode()).hexdigest()[:16]
+    assert " ".join([*points, digest]) == QUESTIONS[assignment]
+
+
+def test_every_earlier_release_has_its_commit() -> None:
+    """Without it, `grade` cannot say how to install the release of a class."""
+    changelog = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
+    versions = {*re.findall(r"^## (\d+\.\d+\.\d+)", changelog, re.MULTILINE)}
+    versions |= {folder.name for folder in RELEASES}
+    assert UNVERSIONED in versions
+    missing = [name for name in versions if not (is_this_release(name) or find_commit(name))]
+    assert not missing, f"add {missing} to COMMITS in k8sedu/own_releases.py"
+
+
+@pytest.mark.parametrize(("release", "commit"), COMMITS.items())
+def test_a_commit_has_its_release(release: str, commit: str) -> None:
+    """It also has the assignments that the release shipped."""
+
+    def show(path: str) -> bytes:
+        return subprocess.check_output(["git", "show", f"{commit}:{path}"], cwd=ROOT)
+
+    if not Path(ROOT, ".git").exists() or subprocess.check_output(
+        ["git", "rev-parse", "--is-shallow-repository"], cwd=ROOT
+    ).startswith(b"true"):
+        pytest.skip("this copy of the project has no history")
+    assert f'__version__ = "{release}"'.encode() in show("k8sedu/__init__.py")
+    if (HERE / release / "editions.txt").is_file():
+        for file, digest in read_digests(release).items():
+            assert hashlib.sha256(show(f"notebooks/homework/{file}")).hexdigest() == digest, file

@@ -73,8 +73,9 @@ def faulty(result: Result) -> Result:
 class Classroom:
     """One assignment and its students' answers."""
 
-    def __init__(self, name: str) -> None:
-        self.assignment = load(HOMEWORK / f"{name}.ipynb")
+    def __init__(self, source: str | Assignment) -> None:
+        is_name = isinstance(source, str)
+        self.assignment = load(HOMEWORK / f"{source}.ipynb") if is_name else source
         self.reference = reference(self.assignment)
         self.hand_in: Callable[..., Notebook] = partial(hand_in, self.assignment)
 
@@ -101,15 +102,10 @@ def etcd_class() -> Classroom:
 
 
 @pytest.fixture(scope="session")
-def earlier_raft() -> Classroom:
-    """An edition of the Raft homework in which each check is a single call."""
-    return Classroom("earlier/0.4.0/raft")
-
-
-@pytest.fixture(scope="session")
-def earlier_etcd() -> Classroom:
-    """An edition of the etcd homework in which only hidden checks find some mistakes."""
-    return Classroom("earlier/0.4.0/etcd")
+def single_calls() -> Classroom:
+    """Homework in which each check is a single call, and only hidden checks find some mistakes."""
+    text = Path(__file__).with_name("single_calls.md").read_text(encoding="utf-8")
+    return Classroom(from_text(text))
 
 
 @pytest.fixture(scope="session")

@@ -119,26 +119,25 @@ def spy(*arguments):
     if len(seen) % 2:
         raise ValueError(repr(seen))
     return repr(seen)
-def legal(logs):
-    return spy(logs)
+def update(key, seen, value):
+    return spy(key, seen, value)
 """
 ANSWERS = {
-    "q1": SPY,
-    "q2": "def safe_to_apply(logs):\n    return spy(logs)",
-    "q3": "def possible(leader, followers):\n    return [spy(leader, followers)]",
-    "q8": (
-        "wins = spy\nraise ValueError(repr([one['arguments'] for one in gc.get_objects() if"
+    "q2b": SPY,
+    "q4a": "def answer(current, compacted, wanted):\n    return [spy(current, compacted, wanted)]",
+    "q4b": (
+        "left = spy\nraise ValueError(repr([one['arguments'] for one in gc.get_objects() if"
         " type(one) is dict and 'arguments' in one]))"
     ),
 }
 
 
-def test_hidden_arguments_stay_hidden(earlier_raft: Any) -> None:
+def test_hidden_arguments_stay_hidden(single_calls: Any) -> None:
     """Whatever a function prints, raises or returns, and whatever its process contains, the
     arguments of hidden checks are not on the page.
     """
-    result = earlier_raft.mark(ANSWERS)
-    page = html.unescape(feedback.page(earlier_raft.assignment, result))
+    result = single_calls.mark(ANSWERS)
+    page = html.unescape(feedback.page(single_calls.assignment, result))
     hidden = {
         check.answer for question in result.questions for check in question.checks if check.hidden
     }
@@ -149,6 +148,6 @@ def test_hidden_arguments_stay_hidden(earlier_raft: Any) -> None:
         if not check.hidden
     }
     asked = {answer[answer.index("(") + 1 : 60] for answer in hidden - visible if "(" in answer}
-    assert len(asked) > 8
+    assert len(asked) == 8
     assert [arguments for arguments in asked if arguments in page] == []
     assert "ValueError: [(" in page  # the arguments of visible checks are there

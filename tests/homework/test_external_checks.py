@@ -178,9 +178,9 @@ def test_only_plain_locked_code_can_be_external(old: str, new: str, fault: str) 
 
 
 def test_the_author_is_advised_to_move_long_code() -> None:
-    """The edition of 0.7.0 has its checks in a folded cell."""
-    earlier = load(find("core").parent / "earlier/0.7.0/core.ipynb")
-    assert describe_long_opening(earlier).startswith("students see 584 lines")
+    """A folded cell still counts, because some editors do not fold it."""
+    folded = TEXT.replace("exams external\n", "exams folded\n" + "size = 1\n" * 100)
+    assert describe_long_opening(from_text(folded)).startswith("students see 1")
     assert describe_long_opening(load(find("core"))) == ""
 
 

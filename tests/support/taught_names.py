@@ -16,7 +16,7 @@ def teaching_texts(root: Path) -> Iterator[tuple[Path, str]]:
         for page in sorted(root.glob(pattern)):
             yield page, page.read_text(encoding="utf-8")
     for notebook in sorted(root.glob("notebooks/**/*.ipynb")):
-        if {"earlier", ".ipynb_checkpoints"}.isdisjoint(notebook.relative_to(root).parts):
+        if ".ipynb_checkpoints" not in notebook.parts:
             cells = json.loads(notebook.read_text(encoding="utf-8"))["cells"]
             code = ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
             yield notebook, "\n".join(code)

@@ -273,11 +273,13 @@ def _write_autograder(
     assignments, it includes all published editions.
     """
     from k8sedu.homework.assignment import seeds
+    from k8sedu.homework.marking.editions import read_kept_editions
     from k8sedu.homework.reports import autograder, own_files, requirements, variants
     from k8sedu.host.files import write_whole
 
     target = claim(output or Path("autograder.zip"), own_files.AUTOGRADER)
-    editions = variants.published_editions(assignment) if by_edition else None
+    kept = read_kept_editions(assignment.name, secret)
+    editions = variants.published_editions(assignment, kept) if by_edition else None
     package = autograder.package(
         assignment,
         seeds.read_secret(secret),

@@ -58,6 +58,8 @@ def command(
             f"the pages of {format_students(ungraded)} are not for their latest notebooks; run"
             " grade again"
         )
+    if not all(result.is_reproducible for result in results):
+        note("another release of k8sedu has graded this class, so the pages have no animations")
     simulation_cache.set_cache_parent(store.folder)
     if not reveal and results and results[0].until:
         deadline = feedback.format_to_minute(results[0].until)

@@ -41,6 +41,7 @@ from k8sedu.cli.output import note, outputs
 from k8sedu.cli.progress import progress
 from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.host.interrupts import INTERRUPTED
+from k8sedu.own_releases import is_this_release
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -52,7 +53,7 @@ if TYPE_CHECKING:
     from k8sedu.homework.record.facts import Attempt, Policy
     from k8sedu.homework.record.store import Store
     from k8sedu.homework.submissions.owners import Owner
-    from k8sedu.homework.submissions.roster import Entry, Student, Submission
+    from k8sedu.homework.submissions.roster import Student, Submission
 
 CONNECT_TIMEOUT_S = 10
 
@@ -66,6 +67,8 @@ class _Download(NamedTuple):
     submissions: Sequence[Submission]
     policy: Policy
     settings: Settings
+    release: str
+    """The release that has graded the class until now."""
 
 
 def _check_folder(_: click.Context, __: click.Parameter, path: Path | None) -> Path | None:
@@ -150,6 +153,14 @@ def _check_folder(_: click.Context, __: click.Parameter, path: Path | None) -> P
 )
 @click.option("--regrade", is_flag=True, help="Grade everything again; all decisions stay.")
 @click.option(
+    "--upgrade",
+    is_flag=True,
+    help=(
+        "Move a class of an earlier k8sedu to this one: back up its record, grade everything again,"
+        " and leave each grade whose points change unsettled."
+    ),
+)
+@click.option(
     "--student",
     "again",
     multiple=True,
@@ -186,6 +197,7 @@ def command(folder: Path | None, output: Path, **options: Any) -> None:
     results. Later calls add to them, so DIR may have only the new work. Leave DIR out to apply an
     extension or a corrected assignment to the saved submissions.
     """
+    from k8sedu.cli.homework.grade_upgrade import back_up_before_upgrade, print_upgrade_summary
     from k8sedu.homework.marking import grade, unfinished
     from k8sedu.homework.record.attempts import late_policy_for
     from k8sedu.homework.record.facts import WHOLE_CLASS
@@ -195,13 +207,14 @@ def command(folder: Path | None, output: Path, **options: Any) -> None:
         raise click.UsageError(
             f"{output} has no results yet; pass the folder of submissions as DIR"
         )
-    policy_before = store.facts.policy
+    state_before = (store.facts.policy, store.facts.release)
     download = _read_download(folder, output, store, options)
     _use_sandbox(options)
     with store.without_other_writers():
         table = claim_table(output, store)
+    back_up_before_upgrade(output, store, download.release)
     with store.transaction() as facts:
-        if facts.policy != policy_before:  # another grader has just changed the saved options
+        if (facts.policy, facts.release) != state_before:  # another grader has just changed them
             download = _read_download(folder, output, store, options)
         students_before = {result.student for result in store.readable()}
         interrupted_runs = unfinished.list_run_times(store)
@@ -223,6 +236,8 @@ def command(folder: Path | None, output: Path, **options: Any) -> None:
     )
     if folder:
         print_other_downloads(store.facts, attempts, store.now)
+    if not is_this_release(download.release):
+        print_upgrade_summary(store.facts, grades)
     for line in describe_unsettled(output, store, grades):
         click.echo(line)
     check_times_and_failures(graded, late_policy_for(store.facts, WHOLE_CLASS))
@@ -232,12 +247,14 @@ def _read_download(
     folder: Path | None, output: Path, store: Store, typed_options: Mapping[str, Any]
 ) -> _Download:
     """Read and check all inputs, without changing anything."""
+    from k8sedu.cli.homework.grade_editions import list_recorded_owners, load_editions
     from k8sedu.cli.homework.grade_groups import match_download
     from k8sedu.cli.homework.grade_options import (
         ASSIGNMENT_OPTIONS,
         choose_late_rule,
         reuse_options,
     )
+    from k8sedu.cli.homework.grade_upgrade import check_class_release
     from k8sedu.homework.marking import input_files
     from k8sedu.homework.marking.refusals import Screen
     from k8sedu.homework.record import membership
@@ -245,18 +262,19 @@ def _read_download(
     from k8sedu.homework.submissions import notes, roster
     from k8sedu.homework.submissions.times import UNKNOWN_ZONE
 
+    entries = roster.entries(folder, zone=UNKNOWN_ZONE) if folder else []
+    release = check_class_release(store, entries, typed_options)
     options = reuse_options(store, output, typed_options)
     download_notes = notes.read(folder) if folder else notes.Notes()
     if download_notes.zone and not options["zone"]:
         options["zone"] = download_notes.zone
         note(f"times are in {download_notes.zone}, as for `collect`; use --zone to change it")
-    entries = roster.entries(folder, zone=UNKNOWN_ZONE) if folder else []
     owners = roster.list_owners(entries)
-    owners += [owner for owner in _list_recorded_owners(store) if owner not in owners]
+    owners += [owner for owner in list_recorded_owners(store) if owner not in owners]
     class_list = _read_class(
         options["students"], [*(owner.student for owner in owners), *store.expected]
     )
-    assignment, published = _load_assignment(options, entries, store)
+    assignment, published = load_editions(options, entries, store, release)
     _refuse_other_assignment(store, assignment.name, output)
     former_ids = membership.find_former_ids(store.facts, class_list)
     matched = match_download(
@@ -275,7 +293,6 @@ def _read_download(
     options["inputs"] = input_files.extend_input_record(
         store, inputs, options["secret"], typed_options["students"]
     )
-    options["notebook_cells"] = input_files.hash_notebook(store, options["notebook"])
     saved_names = (
         *ASSIGNMENT_OPTIONS,
         "one_for_all",
@@ -305,6 +322,7 @@ def _read_download(
         submissions=matched.submissions,
         policy=policy,
         settings=settings,
+        release=release,
     )
 
 
@@ -315,14 +333,6 @@ def _refuse_other_assignment(store: Store, name: str, output: Path) -> None:
         raise click.ClickException(
             f"{output} contains the grades of {store.assignment!r}, {advice}"
         )
-
-
-def _list_recorded_owners(store: Store) -> list[Owner]:
-    from k8sedu.homework.record.attempts import choose_attempt
-
-    facts = store.facts
-    attempts = (choose_attempt(facts, student) for student in facts.policy.students)
-    return [attempt.owner for attempt in attempts if attempt and any(attempt.owner)]
 
 
 def _choose_settings(
@@ -343,15 +353,19 @@ def _record_download(
     store: Store, folder: Path | None, download: _Download
 ) -> tuple[list[Attempt], Plan]:
     """Add the download and the options to the record. Return its attempts, and the work to do."""
+    from k8sedu.cli.homework.grade_editions import save_assignment
     from k8sedu.cli.homework.grade_options import note_changed_deadlines, record_dates
+    from k8sedu.homework.marking.class_release import record_release
     from k8sedu.homework.marking.downloads import NO_FOLDER, store_submissions
     from k8sedu.homework.marking.grade import plan_grading
     from k8sedu.homework.marking.input_files import locate_from_results
     from k8sedu.homework.marking.refusals import Screen
     from k8sedu.homework.marking.unfinished import format_students
     from k8sedu.homework.record import intake, membership, platform_rows
+    from k8sedu.homework.submissions.kept_notebooks import list_kept_notebooks
 
     options = download.options
+    record_release(store, download.release)
     location = locate_from_results(store, folder) if folder else NO_FOLDER
     screen = Screen(download.assignment, download.published)
     attempts = store_submissions(store, screen, download.submissions, location)
@@ -366,13 +380,14 @@ def _record_download(
     students = membership.list_people(store.students(), store.expected)
     record_dates(store, options, students, attempts)
     selection = _select_for_regrade(options, download.assignment, students, store)
-    _save_assignment(store, download)
+    save_assignment(store, download.assignment, download.published, options)
     if options["students"]:
         store.keep_list(options["students"])
+    kept = list_kept_notebooks(options["secret"], download.assignment.name)
     plan = plan_grading(
-        store, download.assignment, download.settings, download.published, selection
+        store, download.assignment, download.settings, download.published, selection, kept=kept
     )
-    if selection and plan.without_notebook:
+    if (selection or options["upgrade"]) and plan.without_notebook:
         note(
             "an earlier release has not stored the notebooks of"
             f" {format_students(plan.without_notebook)}; to grade them again, pass their folder"
@@ -436,81 +451,6 @@ def _read_class(path: Path | None, known_ids: Iterable[str]) -> tuple[Student, .
     for guess in notes:
         note(guess)
     return restore_leading_zeros(students, known_ids)
-
-
-def _load_assignment(
-    options: dict[str, Any], entries: Sequence[Entry], store: Store
-) -> tuple[Assignment, Editions]:
-    """Return the class's assignment and all editions that a student may have. Note both in
-    `options` for later calls.
-    """
-    from k8sedu.homework.marking import editions
-    from k8sedu.homework.marking.corrected_parts import apply_corrections
-    from k8sedu.homework.marking.own_edition import Editions
-    from k8sedu.homework.reports.variants import published_editions
-    from k8sedu.homework.submissions import roster
-
-    source = options["source"]
-    if not source and (missing_name := editions.name_missing_notebook(store)):
-        click.echo(
-            f"note: {missing_name} no longer exists, so the copy from the last run is used; for a"
-            " different notebook, use --assignment",
-            err=True,
-        )
-    notebooks = [
-        notebook.path for entry in entries for notebook in entry.notebooks if notebook.path
-    ]
-    owners = (
-        roster.list_owners(entries) if source else editions.owners_of_one_assignment(entries, store)
-    )
-    if not any(owner.assignment for owner in owners):  # the folder may have only a wrong file
-        owners = _list_recorded_owners(store) or owners
-    assignment = editions.find(store, source, owners, notebooks)
-    ignored = None if source else editions.find_ignored_notebook(assignment)
-    # A file that the instructor names grades everyone.
-    published = Editions() if source and Path(source).is_file() else published_editions(assignment)
-    if published.notebooks:
-        assignment = published.most_common(assignment, notebooks, store.readable())
-    options["editions"] = list(published.notebooks)
-    options["notebook"] = editions.locate_notebook(store, assignment, source)
-    path = store.folder / options["notebook"] if options["notebook"] else f"{assignment.name}.ipynb"
-    assignment, correction = apply_corrections(
-        assignment, Path(source or path), store.folder, owners
-    )
-    if ignored:
-        click.echo(f"note: {ignored} is not used; to use it, add --assignment {ignored}", err=True)
-    is_first = not source and not store.assignment
-    if correction:
-        note(correction)
-    elif is_first and options["notebook"] and editions.has_changed(assignment, owners):
-        click.echo(f"note: {assignment.notebook.name} has changed since its release", err=True)
-    return assignment, published
-
-
-def _save_assignment(store: Store, download: _Download) -> None:
-    """Record the instructor's notebook. If it has changed, print how to use the previous
-    version.
-    """
-    from k8sedu.homework.marking import editions
-    from k8sedu.homework.submissions.sources import SAVED_ASSIGNMENT_FILE
-
-    assignment = download.assignment
-    grades_everything = not (download.options["again"] or download.options["questions"])
-    # An edition is the first twelve digits of a notebook's digest.
-    previous_edition = store.list_copies().get(SAVED_ASSIGNMENT_FILE, "")[:12]
-    previous = editions.save_copy(store, assignment)
-    # If only the most common edition has changed, each student still has the same one.
-    if previous and previous_edition not in download.published.notebooks:
-        effect = (
-            ", so everything is graded again"
-            if grades_everything
-            else "; run `grade` without --student and --question to grade everything again"
-        )
-        click.echo(
-            f"note: {assignment.notebook.name} is not the version used in the last run{effect}; for"
-            f" the previous version, use --assignment {previous}",
-            err=True,
-        )
 
 
 def _use_sandbox(options: dict[str, Any]) -> None:

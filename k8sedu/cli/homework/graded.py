@@ -239,7 +239,7 @@ def expect_unedited_grades(grades: Path, store: Store) -> None:
 
 def _is_unknown_table(grades: Path, store: Store) -> bool:
     """Return True if the table was not written from this record."""
-    # Up to 0.6.0, a results folder did not remember its tables.
+    # A folder of JSON files (`record.migration`) does not remember its tables.
     is_older_folder = bool(store.assignment) and not store.list_tables()
     return grades.is_file() and not (is_older_folder or store.has_written(grades))
 

@@ -75,6 +75,9 @@ def command(
     With a class list, each student gets different parameters, in OUTPUT/STUDENT/ASSIGNMENT.ipynb.
     Without one, all students get the same notebook.
 
+    The instructor's notebook and the version of k8sedu are kept beside the secret, in
+    course.released.
+
     To add a late student, run the command again. The course's assignments keep the edition that is
     already in OUTPUT. If you have changed your own NOTEBOOK since, name that student with --student
     instead of the class list.
@@ -85,10 +88,10 @@ def command(
     With --for moodle, upload the archive to the assignment with "Upload multiple feedback files in
     a zip".
     """
-    from k8sedu.homework.assignment import assignment, parts, seeds
+    from k8sedu.homework.assignment import assignment, parts
     from k8sedu.homework.assignment.companion_files import paths_of
     from k8sedu.homework.reports import own_files, release, sending
-    from k8sedu.homework.submissions import owners, roster
+    from k8sedu.homework.submissions import roster
 
     _check_options(check=check, seed_count=seed_count, questions=questions)
     path = _find_notebook(notebook, language)
@@ -97,16 +100,17 @@ def command(
         return
     is_built_in = not Path(notebook).is_file()
     if is_built_in and not outputs().force:
-        path = _edition_of_class(path, output, language)
+        path = _edition_of_class(path, output, secret, language)
     homework = assignment.load(path)
     if questions:
         homework = parts.part_of(homework, questions, suffix="zh" if language == "zh" else "")
         if not is_built_in:
             homework = parts.link_to_whole(homework, path)
+    _expect_this_release(homework.name, output)
     _expect_no_faults(path, assignment.rehearse(homework))
     class_list = _read_class(students, platform)
     student_ids = [*(student.id for student in class_list), *names] or [roster.EVERYONE]
-    owners.expect_first_secret(secret, output)
+    _expect_usable_secret(secret, output)
     # Claim every output first, so that a refusal leaves no partial release behind.
     outputs().reads(*paths_of(homework.notebook, path))
     archive = _claim_archive(output) if platform else None
@@ -115,12 +119,9 @@ def command(
     part = claim(Path(homework.notebook.name), own_files.PART, content) if questions else None
     if part or not is_built_in:
         _print_notes_for_author(homework)
-    if not secret.exists():
-        click.echo(
-            f"note: created {secret}. Keep it: you need it to grade the submissions", err=True
-        )
+    secret_key = _keep_for_grading(homework, secret)
     ids_with_progress = iterate_with_progress(student_ids, len(student_ids), "notebook")
-    paths = release.release(homework, ids_with_progress, output, secret=seeds.secret_at(secret))
+    paths = release.release(homework, ids_with_progress, output, secret=secret_key)
     notebooks = plural(len(paths), "notebook")
     click.echo(f"{output}: {notebooks} of {homework.name}, {_describe_edition(homework)}")
     if part:
@@ -129,6 +130,21 @@ def command(
     if archive:
         count = sending.hand_out(archive, paths, class_list, release.list_released_files(homework))
         click.echo(f"{archive}: {plural(count, 'notebook')} for Moodle to distribute")
+
+
+def _keep_for_grading(homework: Assignment, secret: Path) -> bytes:
+    """Keep the instructor's notebook beside the secret. Return the secret, which may be new."""
+    from k8sedu.homework.assignment.seeds import secret_at
+    from k8sedu.homework.submissions.kept_notebooks import keep_notebook, locate_kept_folder
+
+    if not secret.exists():
+        note(
+            f"created {secret}. Keep it and {locate_kept_folder(secret)}: you need them to grade the"
+            " submissions"
+        )
+    key = secret_at(secret)
+    keep_notebook(homework, secret)
+    return key
 
 
 def _check_options(*, check: bool, seed_count: int | None, questions: tuple[str, ...]) -> None:
@@ -185,26 +201,59 @@ def _read_class(path: Path | None, platform: str | None) -> tuple[Student, ...]:
     return students
 
 
-def _edition_of_class(current: Path, folder: Path, language: str) -> Path:
+def _edition_of_class(current: Path, folder: Path, secret: Path, language: str) -> Path:
     """Return the edition of one of the course's assignments that was already released into a
-    folder, so that a student who joins after an upgrade gets the same questions as the others.
+    folder, so that a student who joins later gets the same questions as the others.
     """
     from statistics import mode
 
-    from k8sedu.homework.submissions import owners, sources
+    from k8sedu.homework.assignment import assignment
+    from k8sedu.homework.submissions import kept_notebooks, owners, sources
 
     editions = [
         owners.read_owner(path).edition for path in sorted(folder.glob(f"*/{current.name}"))
     ]
     # If the folder has several editions, the most common one counts.
-    earlier = sources.find_edition(current.stem, mode(editions)) if editions else None
-    path = sources.translation(earlier or current, language)
-    if path != current:
-        note(
-            f"using the earlier edition of {current.stem} that is already in {folder}; for the"
-            " newest one, use another folder or --force"
+    edition = mode(editions or [""])
+    kept = kept_notebooks.find_kept_notebook(secret, current.stem, edition)
+    if kept is None or sources.find_edition(current.stem, edition):
+        return current
+    if assignment.load(kept).language != language:
+        return current
+    note(
+        f"using the earlier edition of {current.stem} that is already in {folder}; for the newest"
+        " one, use another folder or --force"
+    )
+    return kept
+
+
+def _expect_this_release(name: str, folder: Path) -> None:
+    """Refuse to add notebooks to a class that another release of k8sedu has begun."""
+    from k8sedu import __version__
+    from k8sedu.homework.marking import class_release
+    from k8sedu.own_releases import is_this_release
+
+    paths = [path for path in sorted(folder.glob("*/*.ipynb")) if path.stem == name]
+    release = class_release.find_notebooks_release(paths)
+    if not (is_this_release(release) or outputs().force):
+        raise click.ClickException(
+            f"{folder} has notebooks of {name} from k8sedu {release}, but this is {__version__};"
+            " for a new class or an upgraded one, use another folder or --force, and otherwise"
+            f" {class_release.describe_installation(release)}"
         )
-    return path
+
+
+def _expect_usable_secret(secret: Path, folder: Path) -> None:
+    """Refuse a secret that does not fit the folder's notebooks, or that students would get."""
+    from k8sedu.homework.submissions.owners import expect_first_secret
+
+    expect_first_secret(secret, folder)
+    is_inside = secret.resolve().is_relative_to(folder.resolve())
+    if is_inside and not Path.cwd().resolve().is_relative_to(folder.resolve()):
+        raise click.ClickException(
+            f"the secret {secret} is in {folder}, which students get, and the solutions are kept"
+            " beside it; move it out of that folder, and pass its new path as --secret"
+        )
 
 
 def _claim_archive(folder: Path) -> Path:
@@ -214,7 +263,7 @@ def _claim_archive(folder: Path) -> Path:
 
 
 def _claim_notebooks(homework: Assignment, students: list[str], folder: Path) -> None:
-    """Claim all files of a release, and say which notebooks of an earlier release it replaces."""
+    """Claim all files of a release, and say which notebooks it replaces."""
     from k8sedu.homework.reports import handed_out
 
     destinations = handed_out.plan_student_releases(homework, students, folder)

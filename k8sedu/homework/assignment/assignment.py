@@ -342,8 +342,9 @@ def load(path: Path) -> Assignment:
     return assemble(nb.parse(companion_files.read(path, is_instructors=True), name=path.name))
 
 
-def assemble(notebook: Notebook) -> Assignment:
-    """Create an assignment from a notebook, either the instructor's or a released one.
+def assemble(notebook: Notebook, *, is_copy: bool = False) -> Assignment:
+    """Create an assignment from a notebook, either the instructor's or a released one. The copy of
+    an assembled notebook already has its final questions, so none of its code runs.
 
     Raises:
         AssignmentError: the message has the first problem and the number of others.
@@ -353,7 +354,7 @@ def assemble(notebook: Notebook) -> Assignment:
     if problems := [*faults(notebook), *_find_invalid_tests(notebook).values()]:
         suffix = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
         raise AssignmentError(f"{notebook.name}: {problems[0]}{suffix}")
-    grouped = from_nbgrader.group_into_questions(notebook)
+    grouped = notebook if is_copy else from_nbgrader.group_into_questions(notebook)
     # Grouping changes the edition and the names of the questions. Stored results refer to both, and
     # those of an assignment with only direct calls are stored without grouping.
     if grouped is not notebook and not has_only_direct_calls(notebook):

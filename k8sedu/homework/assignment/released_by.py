@@ -41,6 +41,13 @@ def recognize_release(edition: str) -> str:
     return list_unversioned_editions().get(edition, UNVERSIONED)
 
 
+def has_current_questions(edition: str) -> bool:
+    """Return True for a shipped edition of `UNVERSIONED`. That release kept no instructor's
+    notebook, so the course's assignments keep its questions, points and parameters.
+    """
+    return list_unversioned_editions().get(edition) == UNVERSIONED
+
+
 def read_release(notebook: Notebook) -> str:
     """Return the release that has handed out a notebook, or an empty string if the notebook lacks
     the metadata that `release` writes.

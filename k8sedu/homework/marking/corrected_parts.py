@@ -107,7 +107,7 @@ def _follow_whole(part: Assignment, path: Path, results: Path, owners: Sequence[
         return Choice(part)
     is_untouched = seal == origin.seal or last_correction is not None
     if not origin.whole:
-        # Up to 0.6.0, a part had no origin. Its students' notebooks show what was released.
+        # Without an origin, only the students' notebooks show what was released.
         released_edition = mode(
             [owner.edition for owner in owners if owner.assignment == part.name] or [""]
         )

@@ -7,7 +7,7 @@ notebook, and the copy of the previous version is kept under its own name. You c
 again, and it shows which parameters its students were given.
 
 Left out: corrections of the course's own assignments in a newer k8sedu. Each student keeps the
-edition that they received (`own_edition`).
+edition that they received (`own_edition`, `submissions.kept_notebooks`).
 """
 
 from collections import Counter
@@ -30,6 +30,7 @@ from k8sedu.homework.marking.input_files import locate_from_results
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.submissions import roster, sources
+from k8sedu.homework.submissions.kept_notebooks import list_kept_notebooks
 from k8sedu.homework.submissions.owners import Owner
 
 EDITION_FILE_NAME = "_assignment-{}.ipynb"
@@ -41,7 +42,11 @@ MIN_AMBIGUOUS_RATIO = 0.25
 
 
 def find(
-    store: Store, source: str | None, owners: Sequence[Owner], notebooks: Sequence[Path]
+    store: Store,
+    source: str | None,
+    owners: Sequence[Owner],
+    notebooks: Sequence[Path],
+    secret: Path | None = None,
 ) -> Assignment:
     """Return the assignment to grade with: the given one; otherwise, the current content of the
     instructor's notebook from the last call; otherwise, the assignment to which the submissions
@@ -57,7 +62,7 @@ def find(
     if source:
         path = sources.find(source)
     else:
-        path = instructor_path or sources.find_for_owners(owners, copy_path, notebooks)
+        path = instructor_path or sources.find_for_owners(owners, copy_path, notebooks, secret)
     try:
         assignment = _load_instructor_notebook(path)
     except K8sEduError as error:
@@ -203,24 +208,50 @@ def save_copy(store: Store, loaded: Assignment) -> Path | None:
 
 def load_kept(store: Store, results: Iterable[Result]) -> tuple[Assignment, dict[str, Assignment]]:
     """Return the class's assignment, and the other editions by which students were graded."""
-    class_assignment = load(store.folder / sources.SAVED_ASSIGNMENT_FILE)._replace(
+    class_assignment = _load_copy(store.folder / sources.SAVED_ASSIGNMENT_FILE)._replace(
         name=store.assignment
     )
     other_editions = {result.edition for result in results} - {class_assignment.edition}
     by_edition = {}
     for edition in store.rule.get("editions", ()):
         if edition in other_editions:
-            version = load(store.folder / EDITION_FILE_NAME.format(edition))
+            version = _load_copy(store.folder / EDITION_FILE_NAME.format(edition))
             by_edition[edition] = version._replace(name=class_assignment.name)
     return class_assignment, by_edition
 
 
-def load_earlier_versions(store: Store, name: str) -> Iterator[Assignment]:
-    """Yield the earlier versions with which this class was graded, and the releases of the course's
-    own assignment with this name.
+def _load_copy(path: Path) -> Assignment:
+    return assemble(nb.read(path), is_copy=True)
+
+
+def read_kept_editions(name: str, secret: Path) -> list[Notebook]:
+    """Return the editions of one of the course's assignments that `release` has kept. Return none
+    if the instructor has a notebook of that name, because its corrections count for everyone.
+    """
+    if not sources.releases(name) or sources.is_instructors(Path(f"{name}.ipynb")):
+        return []
+    return list(map(nb.read, list_kept_notebooks(secret, name)))
+
+
+def read_published_copies(store: Store) -> list[Notebook]:
+    """Return the record's copies of the editions that grade the students who have received them."""
+    published_editions = store.facts.policy.published_editions
+    return [
+        nb.parse(
+            store.read_file(digest) or (store.folder / name).read_bytes(),
+            name=f"{store.assignment}.ipynb",
+        )
+        for name, digest in store.list_copies().items()
+        if digest[:12] in published_editions
+    ]
+
+
+def load_earlier_versions(store: Store, name: str, kept: Iterable[Path]) -> Iterator[Assignment]:
+    """Yield the earlier versions with which this class was graded, those that `release` has kept,
+    and the course's own assignment with this name.
     """
     for file_name, digest in sorted(store.list_copies().items()):
         if fnmatch(file_name, EDITION_FILE_NAME.format("*")):
             with suppress(NotebookError, AssignmentError):  # it was damaged before its migration
                 yield assemble(nb.parse(store.read_file(digest) or b"", name=file_name))
-    yield from map(load, sources.releases(name))
+    yield from map(load, (*kept, *sources.releases(name)))

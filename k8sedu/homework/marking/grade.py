@@ -11,11 +11,12 @@ the students of earlier downloads.
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
+from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
-from k8sedu.homework.marking import editions
+from k8sedu.homework.marking import class_release, editions
 from k8sedu.homework.marking.downloads import NO_FOLDER, store_submissions, task_of
 from k8sedu.homework.marking.marking import Settings, Task, assembled
 from k8sedu.homework.marking.own_edition import Editions
@@ -31,6 +32,7 @@ from k8sedu.homework.record.grades import derive_grade
 from k8sedu.homework.record.late_rules import convert_late_policy
 from k8sedu.homework.record.membership import merge_groups, update_groups
 from k8sedu.homework.record.store import Store
+from k8sedu.homework.record.upgrades import predates_upgrade
 from k8sedu.homework.record.verdicts import combine_verdicts, list_verdicts
 from k8sedu.homework.remarks import Kind, as_remark, kind_of
 from k8sedu.homework.submissions.roster import NOTHING, Submission
@@ -93,11 +95,18 @@ def grade(
         progress: called with every result, first with those that are kept, then with each new one.
         again: grade only these students or questions again, and submissions without a verdict.
         published: the editions that students may have; each notebook is graded by its own.
+
+    Raises:
+        OtherReleaseError: another release of k8sedu grades this class.
     """
     submissions = list(submissions)
     students = tuple(submission.student for submission in submissions)
     published = published or Editions()
+    paths = [submission.path for submission in submissions if submission.path]
+    release = class_release.find_class_release(store, paths)
+    class_release.expect_this_release(release)
     with store.transaction() as facts:
+        class_release.record_release(store, release)
         teams = [submission.group for submission in submissions]
         origins = [submission.sent_by for submission in submissions]
         named_groups = {origin.group: origin.students for origin in origins if origin.group}
@@ -128,8 +137,12 @@ def plan_grading(
     settings: Settings,
     published: Editions,
     selection: RegradeSelection | None,
+    *,
+    kept: Sequence[Path] = (),
 ) -> Plan:
-    """Decide whose checks have to run, and record that. Call this inside a transaction."""
+    """Decide whose checks have to run, and record that. Call this inside a transaction. `kept` has
+    the instructor's notebooks that `release` has kept.
+    """
     facts = store.facts
     update_refusals(store, Screen(assignment, published))
     tasks = []
@@ -140,9 +153,10 @@ def plan_grading(
             facts.add(Queued(student=student, is_canceled=True), at=store.now)
     open_tasks = []
     questions = {}
-    for task in _assign_editions(store, assignment, tasks, published):
+    for task in _assign_editions(store, assignment, tasks, published, kept):
         verdicts = list_verdicts(facts, task.student, choose_attempt(facts, task.student))
-        if not verdicts or verdicts[-1].result.status == "failed":
+        has_failed = bool(verdicts) and verdicts[-1].result.status == "failed"
+        if not verdicts or has_failed or predates_upgrade(facts, verdicts):
             open_tasks.append(task)
         elif selection is None:
             if facts.unfinished_runs(task.student) or not is_up_to_date(verdicts, task):
@@ -175,7 +189,11 @@ def _load_task(
 
 
 def _assign_editions(
-    store: Store, assignment: Assignment, tasks: Sequence[Task], published: Editions
+    store: Store,
+    assignment: Assignment,
+    tasks: Sequence[Task],
+    published: Editions,
+    kept: Sequence[Path],
 ) -> list[Task]:
     """Give each task the edition and the parameters that its student received, and record them."""
     facts = store.facts
@@ -188,7 +206,7 @@ def _assign_editions(
         if version.edition not in facts.editions:
             facts.add(outline_edition(version), at=store.now)
     tasks = restore_released_parameters(
-        assignment, tasks, lambda: editions.load_earlier_versions(store, assignment.name)
+        assignment, tasks, lambda: editions.load_earlier_versions(store, assignment.name, kept)
     )
     for task in tasks:
         _record_edition_flags(facts, task, store.now)

@@ -22,6 +22,7 @@ from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
+import k8sedu
 from k8sedu.homework.answers.given_cells import extract_added_code
 from k8sedu.homework.answers.submission import Prepared, require_same_assignment
 from k8sedu.homework.answers.written import Written
@@ -183,6 +184,7 @@ def _mark_task(task: Task) -> Result:
         flags=flags,
         submitted=submitted_at,
         graded=graded_at,
+        release=k8sedu.__version__,
         late=task.settings.policy.of(task.submitted, student=task.student),
         duration_ms=round((time.perf_counter() - start) * 1000),
     )
@@ -201,8 +203,8 @@ def whole(result: Result) -> Result:
 
 @lru_cache(maxsize=4)
 def assembled(content: bytes, name: str) -> Assignment:
-    """Return the assignment in a notebook's bytes. Each process reads it only once."""
-    return assemble(nb.parse(content, name=name))
+    """Return the assignment in the bytes of its notebook. Each process reads it only once."""
+    return assemble(nb.parse(content, name=name), is_copy=True)
 
 
 def import_models(content: bytes, name: str) -> None:

@@ -1,7 +1,7 @@
 """Grade each notebook by the edition of the assignment that its student received.
 
-A class can have several editions of one of the course's assignments: both languages, or those of
-two releases of k8sedu. A notebook's metadata names its edition, but a student can edit that, and
+A class can have several editions of one of the course's assignments: both languages, or a newer one
+that a late student got. A notebook's metadata names its edition, but a student can edit that, and
 some editors drop it. So the questions and checks in the notebook decide, and the metadata only
 breaks a tie. All editions are public, so a student could also swap the whole notebook. The grader
 therefore gets a note whenever a notebook has other checks than the class.
@@ -19,6 +19,7 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, assemble
 from k8sedu.homework.assignment.external_cells import list_loaders
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
+from k8sedu.homework.assignment.released_by import has_current_questions, list_unversioned_editions
 from k8sedu.homework.assignment.short_checks import list_short_forms
 from k8sedu.homework.marking.marking import Task
 from k8sedu.homework.marking.parameters import without_module_paths
@@ -35,7 +36,7 @@ SCALED = Words(
 
 
 class Editions:
-    """The instructor's notebooks of all published editions of one assignment, the newest first."""
+    """The instructor's notebooks of all published editions of one assignment."""
 
     def __init__(self, notebooks: Iterable[Notebook] = ()) -> None:
         self.notebooks = {notebook.edition: notebook for notebook in notebooks}
@@ -93,6 +94,11 @@ class Editions:
                     f"{GRADED_BY} {actual.edition}, whose questions the notebook contains, although"
                     f" its metadata names edition {declared.edition}"
                 )
+        elif _has_other_questions(task.owner.edition):
+            notes.append(
+                f"{GRADED_BY} {actual.edition}, because k8sedu no longer has the notebook's edition"
+                f" {task.owner.edition}: compare the questions, and set the points by hand"
+            )
         is_usual = actual is usual.notebook
         if not is_usual and _list_grading_rules(actual) != _list_grading_rules(usual.notebook):
             notes.append(
@@ -115,6 +121,10 @@ def scale_to(result: Result, total: float) -> Result:
     if result.bonus:
         reason = f"{result.bonus.why}; {reason}"
     return result._replace(max=total, bonus=HandMark(round(result.extra + difference, 2), reason))
+
+
+def _has_other_questions(edition: str) -> bool:
+    return edition in list_unversioned_editions() and not has_current_questions(edition)
 
 
 def _list_released_texts(notebook: Notebook) -> Iterator[str]:

@@ -57,7 +57,7 @@ class Screen(NamedTuple):
 
 def update_refusals(store: Store, screen: Screen) -> None:
     """Screen the recorded files of each student who has several. The assignment may have changed,
-    and up to 0.8.0, only an unreadable file had its refusal recorded.
+    and a record may have the refusal of a readable file only in its verdict.
     """
     facts = store.facts
     rivals: dict[int, Attempt] = {}
@@ -67,7 +67,7 @@ def update_refusals(store: Store, screen: Screen) -> None:
             rivals |= {attempt.id: attempt for attempt in attempts if not attempt.fault}
     for attempt in rivals.values():
         content = store.read_file(attempt.digest)
-        if content is None:  # up to 0.6.0, no notebook was stored
+        if content is None:  # a migrated attempt may lack its notebook
             continue
         refusal = screen.find_refusal(content, attempt.file)
         if bool(refusal) != bool(attempt.damage):

@@ -9,10 +9,12 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any, Literal, NamedTuple, Protocol
 
+import k8sedu
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.check_data import Data, dump_check_data, load_check_data
 from k8sedu.homework.marking.older_remarks import infer_kind
 from k8sedu.homework.remarks import Kind, Remark, kind_of
+from k8sedu.own_releases import is_this_release
 
 FORMAT = "k8sedu homework result 1"
 
@@ -213,6 +215,13 @@ class Result(NamedTuple):
     """If `bonus` is the sum of the class's bonus and a personal one, the personal one."""
     unsettled: tuple[str, ...] = ()
     """Why the grade is not final and is not exported, if that is so."""
+    release: str = k8sedu.__version__
+    """The version of k8sedu that ran the checks; empty if that is not recorded."""
+
+    @property
+    def is_reproducible(self) -> bool:
+        """Return True if this k8sedu may run the assignment's code to illustrate the result."""
+        return is_this_release(self.release)
 
     @property
     def raw(self) -> float:
@@ -278,6 +287,8 @@ def as_json(result: Result) -> dict[str, Any]:
     data["bonus"] = result.bonus and result.bonus._asdict()
     data["own_bonus"] = result.own_bonus and result.own_bonus._asdict()
     data["change"] = result.change and result.change._asdict()
+    if not result.release:  # the class's own release must still read it
+        del data["release"]
     return data
 
 
@@ -308,6 +319,7 @@ def from_json(data: Mapping[str, Any], where: str) -> Result:
         fields["notes"] = tuple(fields["notes"])
         fields["flags"] = tuple(map(_load_remark, fields["flags"], flag_kinds, strict=False))
         # The results of earlier releases may lack the remaining fields.
+        fields.setdefault("release", "")
         fields["as_typed"] = _to_pairs(fields.get("as_typed", ()))
         fields["bonus"] = _load_override(fields.get("bonus"))
         fields["change"] = Change(**fields["change"]) if fields.get("change") else None

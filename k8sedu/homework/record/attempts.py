@@ -49,7 +49,7 @@ def find_refusal(facts: Facts, attempt: Attempt) -> str:
 
 
 def _read_refusal(facts: Facts, attempt: Attempt) -> str:
-    """Return the refusal in a verdict. Up to 0.8.0, a readable file had it only there."""
+    """Return the refusal in a verdict. Some records have that of a readable file only there."""
     for verdict in reversed(facts.select(Verdict, *facts.recipients_of(attempt))):
         if verdict.result.submission == attempt.digest:
             return "; ".join(verdict.result.notes) if verdict.result.status == "refused" else ""

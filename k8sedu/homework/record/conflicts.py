@@ -2,7 +2,8 @@
 
 A download and the platform's table are saved at different times, so either one may be out of date.
 Nothing here guesses which: if a student's row and the counted attempt disagree, a person decides.
-The same holds if a change of groups leaves open whose notebook an attempt is.
+The same holds if a change of groups leaves open whose notebook an attempt is, or if an upgrade of
+k8sedu changes its points.
 """
 
 from collections.abc import Iterator, Sequence
@@ -18,6 +19,8 @@ from k8sedu.homework.record.attempts import (
 )
 from k8sedu.homework.record.facts import WHOLE_CLASS, Attempt, Facts, Matter, PlatformRow, Policy
 from k8sedu.homework.record.moments import Moment, is_same_in_zone, is_same_moment
+from k8sedu.homework.record.upgrades import find_changed_points, predates_upgrade
+from k8sedu.homework.record.verdicts import list_verdicts
 from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.submissions.times import USE_ENGLISH
 from k8sedu.text.spelling import fold_word
@@ -41,6 +44,13 @@ class Remedy(Enum):
     SENDERS = (
         "to record the senders: run `collect` on the original download again, with the right groups,"
         " and grade the new folder"
+    )
+    GRADING = (
+        "to run the checks, pass a folder with the notebook: k8sedu homework grade DIR -o {table}"
+    )
+    OVERRIDE = (
+        "to give other points, before you accept them: k8sedu homework manual set {table} STUDENT"
+        " QUESTION POINTS --why REASON"
     )
     WITHDRAWAL = "to leave out a submission: k8sedu homework manual withdraw {table} NUMBER"
 
@@ -68,6 +78,7 @@ def list_conflicts(facts: Facts, student: str, attempt: Attempt | None) -> tuple
         conflicts += _find_unordered_attempts(facts, student, attempt)
         conflicts += _find_later_attempts(facts, student, attempt)
         conflicts += _compare_late_mark(facts, student, attempt)
+        conflicts += _compare_releases(facts, student, attempt)
     elif facts.had_submission(student):
         conflicts += _find_departed_senders(facts, student)
     accepted_subjects = {
@@ -279,6 +290,26 @@ def _compare_groups(facts: Facts, student: str, attempt: Attempt) -> Iterator[Co
 
 def _format_moment(moment: Moment | None) -> str:
     return f"{moment.in_zone(''):%Y-%m-%d %H:%M}" if moment else ""
+
+
+# -- an upgrade ------------------------------------------------------------------------------------
+
+
+def _compare_releases(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
+    """Report each point that an upgrade has changed, and a notebook that it has not reached."""
+    upgrade = facts.release
+    if not upgrade.upgraded_from or attempt.fault:
+        return
+    if predates_upgrade(facts, list_verdicts(facts, student, attempt)):
+        reason = f"the points are still those of k8sedu {upgrade.upgraded_from}"
+        yield Conflict(f"upgrade {upgrade.version}", reason, (Remedy.GRADING,))
+        return
+    for question, before, after in find_changed_points(facts, student, attempt):
+        reason = (
+            f"the upgrade from k8sedu {upgrade.upgraded_from} has changed the checks' points for"
+            f" {question} from {before:g} to {after:g}"
+        )
+        yield Conflict(f"upgrade {upgrade.version} {question}", reason, (Remedy.OVERRIDE,))
 
 
 # -- other attempts --------------------------------------------------------------------------------

@@ -8,6 +8,7 @@ Source: sqlite.org, "Write-Ahead Logging" and "File Locking And Concurrency".
 """
 
 import json
+import shutil
 import sqlite3
 import sys
 import time
@@ -21,11 +22,13 @@ from typing import Any
 from k8sedu.homework.assignment.notebook import digest_of
 from k8sedu.homework.marking.results import ResultError
 from k8sedu.homework.record.encoding import FACT_TYPES, decode, encode
-from k8sedu.homework.record.facts import Fact
+from k8sedu.homework.record.facts import Fact, Release
 from k8sedu.host.format_numbers import check_format
 
-FORMAT = 2
-"""Format 1 lacks some fields and kinds of facts, and is read as it is."""
+FORMAT = 3
+"""Earlier formats lack some fields and kinds of facts, and are read as they are."""
+FORMAT_WITHOUT_RELEASE = 2
+"""A record keeps this format until it has a `Release`, so that its own release still opens it."""
 LOCK_WAIT_S = 60
 """How long a command waits for another grader's transaction."""
 LOCK_NOTE_S = 1
@@ -35,7 +38,7 @@ SCHEMA = (
     "CREATE TABLE facts (number INTEGER PRIMARY KEY, kind TEXT, data TEXT, checksum INTEGER)",
     "CREATE TABLE files (digest TEXT PRIMARY KEY, compressed BLOB)",
     "CREATE TABLE written_tables (digest TEXT PRIMARY KEY)",
-    f"PRAGMA user_version = {FORMAT}",
+    f"PRAGMA user_version = {FORMAT_WITHOUT_RELEASE}",
 )
 
 
@@ -48,7 +51,7 @@ class Database:
         (version,) = _execute_when_unlocked(connection, "PRAGMA user_version", path).fetchone()
         check_format(path, version, FORMAT)
         self.is_new = version == 0
-        self._version = version
+        self.format: int = version
 
     def create_tables(self) -> None:
         """Prepare a new file."""
@@ -70,8 +73,10 @@ class Database:
 
     def append_facts(self, facts: Sequence[Fact]) -> None:
         """Add numbered facts."""
-        if facts and self._version < FORMAT:
-            self._connection.execute(f"PRAGMA user_version = {FORMAT}")
+        has_release = any(isinstance(fact, Release) for fact in facts)
+        needed_format = FORMAT if has_release else FORMAT_WITHOUT_RELEASE
+        if facts and self.format < needed_format:
+            self._connection.execute(f"PRAGMA user_version = {needed_format}")
         for fact in facts:
             data = encode(fact, type(fact))
             _convert_pictures(data, lambda picture: self.add_file(picture.encode()))
@@ -129,6 +134,20 @@ def open_database(path: Path, *, for_writing: bool) -> Iterator[Database]:
             _execute_when_unlocked(connection, "COMMIT", path)
     except sqlite3.Error as error:
         raise _explain_error(path, error) from None
+
+
+def copy_database(path: Path, target: Path) -> None:
+    """Write a copy with whole transactions only, even if another grader is at work.
+
+    Raises:
+        ResultError: the file is damaged, or the copy cannot be written.
+    """
+    try:
+        with closing(sqlite3.connect(path)) as source, closing(sqlite3.connect(target)) as copy:
+            source.backup(copy)
+    except sqlite3.Error as error:
+        raise _explain_error(path, error) from None
+    shutil.copymode(path, target)
 
 
 def _execute_when_unlocked(

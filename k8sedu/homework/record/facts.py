@@ -76,6 +76,14 @@ class Policy(Fact):
     """What the next `grade` reuses."""
 
 
+@dataclass(frozen=True, kw_only=True)
+class Release(Fact):
+    """The version of k8sedu that grades the class. The latest one counts."""
+
+    version: str = ""
+    upgraded_from: str = ""
+
+
 class Outline(NamedTuple):
     """What the record needs to know about a question."""
 
@@ -124,7 +132,7 @@ class Attempt(Fact):
     owner: Owner = field(default_factory=Owner)
     remarks: tuple[Remark, ...] = ()
     origin: Origin | None = None
-    """Who sent it, which 0.7.0 did not record. `student` is only whom it was filed under."""
+    """Who sent it, which format 1 does not record. `student` is only whom it was filed under."""
     amends: int = field(default=0, compare=False)
     """The number under which this attempt was first recorded, if this fact corrects its details."""
 
@@ -290,6 +298,7 @@ class Facts:
     def __init__(self, facts: Iterable[Fact] = ()) -> None:
         self.entries: list[Fact] = []
         self.policy = Policy()
+        self.release = Release()
         self.editions: dict[str, Mapping[str, Outline]] = {}
         self.attempts: dict[int, Attempt] = {}
         """The id of each attempt → its latest details."""
@@ -327,6 +336,8 @@ class Facts:
                 self.groups = {student: members for members in groups for student in members}
                 self.new_ids = map_new_ids(fact.former_ids)
                 self.senders.change_class(fact.groups, self.new_ids)
+            case Release():
+                self.release = fact
             case Edition():
                 self.editions[fact.edition] = fact.questions
             case Attempt():
@@ -344,7 +355,7 @@ class Facts:
                     del self.withdrawals[withdrawn.withdrawn]
 
     def _guess_origin(self, attempt: Attempt) -> Origin:
-        """Return who may have sent an attempt of 0.7.0, which filed a group's under any member."""
+        """Return who may have sent an attempt. Format 1 files a group's under any member."""
         students = self.team_of(attempt.student)
         if attempt.amends:
             students = (*self.senders.origin_of(attempt.id).students, attempt.student)
@@ -362,7 +373,7 @@ class Facts:
         attempt_id = self._attempt_by_decision.get(decision.number)
         if attempt_id is None:  # it was made before the notebook arrived
             return False
-        # In 0.7.0, a time stayed with the student. Moving it would change stored points.
+        # In format 1, a time stays with the student. Moving it would change stored points.
         return decision.is_for_group or self.senders.origin_of(attempt_id).is_certain
 
     def attempts_of(self, student: str) -> list[Attempt]:

@@ -125,6 +125,11 @@ class ResultsFolder:
         with self._open_for_reading() as database:
             return database.read_file(digest) if database else None
 
+    def read_format(self) -> int:
+        """Return the format of the database, or 0 if there is none."""
+        with self._open_for_reading() as database:
+            return database.format if database else 0
+
     def list_copies(self) -> dict[str, str]:
         """Return the name and the digest of each copy, the one that was recorded last at the
         end.

@@ -19,7 +19,7 @@ from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment import notebook as nb
-from k8sedu.homework.assignment.assignment import load
+from k8sedu.homework.assignment.assignment import assemble
 from k8sedu.homework.marking.results import BONUS, FORMAT, HandMark, Result, ResultError, from_json
 from k8sedu.homework.record import decisions, older_results
 from k8sedu.homework.record.basis import outline_edition
@@ -147,7 +147,7 @@ def _record_copies(facts: Facts, folder: Path) -> dict[str, bytes]:
         facts.add(Copy(name=path.name, digest=nb.digest_of(content)))
         if path.suffix == ".ipynb":
             with suppress(K8sEduError):  # the commands that need this notebook report its error
-                facts.add(outline_edition(load(path)))
+                facts.add(outline_edition(assemble(nb.read(path), is_copy=True)))
     return files
 
 

@@ -1,6 +1,7 @@
 """Look up what the checks say about a student's attempt, and which questions they have missed."""
 
 from collections.abc import Mapping, Sequence
+from math import inf
 from typing import NamedTuple
 
 from k8sedu.homework.assignment.notebook import digest_of
@@ -25,12 +26,16 @@ class Checked(NamedTuple):
     """Whether the checks have run on a notebook, and only a later file puts them in doubt."""
 
 
-def list_verdicts(facts: Facts, student: str, attempt: Attempt | None) -> list[Verdict]:
-    """Return the last complete verdict on an attempt, and later ones on single questions."""
+def list_verdicts(
+    facts: Facts, student: str, attempt: Attempt | None, *, before: float = inf
+) -> list[Verdict]:
+    """Return the last complete verdict on an attempt, and later ones on single questions. Only the
+    facts with a number below `before` count.
+    """
     subject = (attempt.digest, attempt.fault) if attempt else (NO_NOTEBOOK, "")
     verdicts: list[Verdict] = []
     for verdict in facts.select(Verdict, student):
-        if (verdict.result.submission, verdict.fault) == subject:
+        if (verdict.result.submission, verdict.fault) == subject and verdict.number < before:
             verdicts = [*verdicts, verdict] if verdict.questions else [verdict]
     return verdicts
 
@@ -87,6 +92,7 @@ def _make_placeholder(facts: Facts, student: str, attempt: Attempt | None) -> Ve
         questions=tuple(questions),
         submission=attempt.digest if attempt else NO_NOTEBOOK,
         max=max_points,
+        release=facts.release.version,
     )
     return Verdict(result=result)
 

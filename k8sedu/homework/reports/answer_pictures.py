@@ -26,7 +26,7 @@ def draw_answers(assignment: Assignment, result: Result) -> dict[str, tuple[str,
     Films of simulations take long to draw, so only wrong values have one. The picture of a hidden
     check would reveal the test, so it is not drawn.
     """
-    if result.status != "graded":
+    if result.status != "graded" or not result.is_reproducible:
         return {}
     try:
         names = assignment.namespace(student=result.student, seed=result.seed, given=result.given)

@@ -61,6 +61,12 @@ NO_SANDBOX = (
     " their grades"
 )
 DENO = "deno>=2.9.8"
+STORED_ONLY = "stored-grades-only"
+"""The file that says that another release of k8sedu has graded the class."""
+OTHER_RELEASE = (
+    "this notebook gets no grade, because its class uses another release of k8sedu than this"
+    " autograder. Grade it on your own machine, and upload the autograder again with the grades"
+)
 EDITION = ".edition"
 """The suffix of the assignment's published editions in the private folder."""
 ENVIRONMENT = f"PYTHONPATH={ROOT}/source PYTHONDONTWRITEBYTECODE=1 XDG_CACHE_HOME={ROOT}/cache"
@@ -103,6 +109,7 @@ def package(
     `published` has the editions that students may have received. `refused_files` has, for each
     student, the digests of the files that did not displace the graded notebook.
     """
+    results = list(results)
     directory = Directory(students)
     marks = [
         _build_marks_entry(result, directory, refused_files.get(result.student, ()))
@@ -115,6 +122,8 @@ def package(
     files[f"{PRIVATE}/course.secret"] = secret
     files[f"{PRIVATE}/marks.json"] = as_text(marks)
     files.update(_read_package_files())
+    if not all(result.is_reproducible for result in results):
+        files[f"{PRIVATE}/{STORED_ONLY}"] = ""
     for number, notebook in enumerate(published.notebooks.values() if published else ()):
         files[f"{PRIVATE}/{number:03}{EDITION}"] = notebook.content
     buffer = io.BytesIO()
@@ -217,6 +226,8 @@ def _look_up_or_grade(folder: Path, private: Mapping[str, bytes], *, unsandboxed
     stored = find_stored_marks(
         json.loads(private["marks.json"]), nb.digest_of(task.content or b""), senders
     )
+    if not stored and STORED_ONLY in private:
+        sys.exit(OTHER_RELEASE)
     return stored or _grade_now(task, assignment.points)
 
 

@@ -559,7 +559,8 @@ def write(
     if len(all_results) < MIN_PAGES_FOR_POOL:
         yield from map(task, contents, all_results, digests, strict=False)
         return
-    import_models(assignment.notebook.content, f"{assignment.name}.ipynb")
+    if all(result.is_reproducible for result in all_results):
+        import_models(assignment.notebook.content, f"{assignment.name}.ipynb")
     with pool(min(processors(), len(all_results)), fork=True) as processes:
         yield from processes.map(task, contents, all_results, digests)
 

@@ -54,6 +54,6 @@ def label_tag(assignment: nb.Notebook, result: Result, refused_files: Sequence[s
 
 
 def read_label(page: Path) -> Label | None:
-    """Return the label of a page. Pages of k8sedu 0.6.0 and earlier have none."""
+    """Return the label of a page. A stored page may have none."""
     match = re.search(_TAG.format('([^"]*)'), page.read_text(encoding="utf-8", errors="replace"))
     return Label(**json.loads(unescape(match[1]))) if match else None

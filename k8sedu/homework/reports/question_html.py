@@ -16,6 +16,8 @@ def read_given(assignment: Assignment, result: Result) -> Any:
     """Return a student's parameters, or None if no question mentions them or they are unknown."""
     if not any("given[" in question.prose for question in assignment.questions):
         return None
+    if not result.is_reproducible:
+        return result.given
     try:
         names = assignment.namespace(student=result.student, seed=result.seed, given=result.given)
     except AssignmentError:  # the checks also failed with the student's parameters during grading

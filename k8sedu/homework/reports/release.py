@@ -46,7 +46,6 @@ from k8sedu.homework.assignment.values import (
     write_into_answer,
     write_into_prose,
 )
-from k8sedu.homework.submissions import sources
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
 from k8sedu.language import using_language
@@ -58,6 +57,8 @@ MIN_LEAK_LENGTH = 12
 """
 MAX_OPENING_LINES = 100
 """The lines of code that a student should have to pass, at most, to reach the first answer."""
+RELEASE_CALL = re.compile(r"""^(?:k8sedu\.)?set_defaults\([\w="'.]*\) *$\n?""", re.MULTILINE)
+"""Matches a line that would make a student's `check` name an earlier release than the class's."""
 SHOWS_MACHINERY = re.compile(r"""\bhint=|\(\(["'][^\n]*[\u4e00-\u9fff]""")
 """Matches a hint, or a label in two languages. A test cell that has either is folded."""
 
@@ -96,6 +97,8 @@ def _clear_cell(
     elif cell.solution:
         stub = cell.stub
         source = remove_region(source, SOLUTION, stub=stub) if SOLUTION.begin in source else stub
+    elif cell.is_trusted:
+        source = RELEASE_CALL.sub("", source)
     source = remove_region(remove_region(source, HIDDEN), SCHEME)
     if cell.kind == "markdown":
         source = write_data_as_html(source)
@@ -185,21 +188,13 @@ def shorten_tests(assignment: Assignment, data: dict[str, Any]) -> None:
     that show a hint or the other language.
     """
     cells = assignment.notebook.cells
-    # A lab needs 0.9.0 anyway. Other notebooks must run for students who have not upgraded.
-    has_lab = any(cell.is_lab for cell in cells)
     for raw, cell in zip(data["cells"], cells, strict=True):
         if not cell.is_test:
             continue
-        source = shorten_check("".join(raw["source"]), with_earns=has_lab)
+        source = shorten_check("".join(raw["source"]), with_earns=True)
         _replace_source(raw, cell, source)
         if SHOWS_MACHINERY.search(source):
             raw["metadata"]["jupyter"] = {"source_hidden": True}
-
-
-def _is_superseded(assignment: Assignment) -> bool:
-    """Return True for an earlier edition of one of the course's own assignments."""
-    path = sources.find_edition(assignment.name, assignment.edition)
-    return path is not None and sources.EARLIER in path.parts[-4:]
 
 
 def draw_pictures(assignment: Assignment, data: dict[str, Any], *, student: str, seed: int) -> None:
@@ -282,14 +277,12 @@ def release(
         suffix = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
         raise AssignmentError(f"{assignment.notebook.name}: {problems[0]}{suffix}")
     files = list_released_files(assignment)
-    is_superseded = _is_superseded(assignment)
     paths = []
     for student in students:
         own_seed = seed(secret, assignment.name, student)
         data = make_student_notebook(assignment, student=student, seed=own_seed)
-        if not is_superseded:  # a late student gets the very notebook that the class has
-            write_values(assignment, data, student=student, seed=own_seed)
-            shorten_tests(assignment, data)
+        write_values(assignment, data, student=student, seed=own_seed)
+        shorten_tests(assignment, data)
         draw_pictures(assignment, data, student=student, seed=own_seed)
         path = folder / place_name(student) / f"{assignment.name}.ipynb"
         path.parent.mkdir(parents=True, exist_ok=True)

@@ -107,10 +107,13 @@ def report(
     """
     graded = [result for result in results if result.status == "graded"]
     language = language or assignment.language
-    usual_claims = _list_claims(assignment, language)
-    claims_by_edition = {
-        edition: _list_claims(other, language) for edition, other in editions.items()
-    }
+    usual_claims: dict[str, list[Claim]] = {}
+    claims_by_edition = {}
+    # Without the claims, the checks have the labels that are stored with the results.
+    if graded and all(result.is_reproducible for result in graded):
+        usual_claims = _list_claims(assignment, language)
+        for edition, other in editions.items():
+            claims_by_edition[edition] = _list_claims(other, language)
     rows = []
     for question in assignment.questions:
         answers = []

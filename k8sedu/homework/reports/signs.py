@@ -113,7 +113,7 @@ def _find_reference_texts(
         and check.holds
         and len(_join_strings(check.value)) >= MIN_TEXT_LENGTH
     }
-    if not values:
+    if not values or not result.is_reproducible:
         return []
     try:
         given = given_of(

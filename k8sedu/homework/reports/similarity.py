@@ -7,10 +7,10 @@ this finds any copied passage longer than a window, even if it was moved. Code f
 notebook, and code that most of the class has, is not a sign of copying and is removed.
 
 The solutions of a public course can be found on the web. So every submission is also compared with
-the reference solutions, answer by answer, including those of earlier releases and code that is
-packed in a text. This comparison includes code that most of the class has, because half the class
-may have found them. The share is that of the whole submission, and the similar answers are named
-beside it. `signs` finds copies that leave no code.
+the reference solutions, answer by answer, including code that is packed in a text. This comparison
+includes code that most of the class has, because half the class may have found them. The share is
+that of the whole submission, and the similar answers are named beside it. `signs` finds
+copies that leave no code.
 
 A high share is a reason to look, not a verdict: for a task of five lines, honest answers are
 similar. So the report shows the shared code.
@@ -296,7 +296,7 @@ def find_reference_copies(
 
 
 def releases(assignment: Assignment) -> list[Notebook]:
-    """Return the instructor's notebook, and all releases of one of the course's own assignments,
+    """Return the instructor's notebook, and both languages of one of the course's own assignments,
     because the notebook may be a variant of that assignment.
     """
     others = map(nb.read, sources.releases((original_of(assignment) or assignment).name))

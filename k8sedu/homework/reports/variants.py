@@ -17,7 +17,7 @@ with its question and the new rule, in English and in Chinese. Then each `-` tex
 
 import copy
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import groupby
 from pathlib import Path
 from random import Random
@@ -30,6 +30,8 @@ from k8sedu.homework.assignment.assignment import (
     AssignmentError,
     load,
 )
+from k8sedu.homework.assignment.notebook import Notebook
+from k8sedu.homework.assignment.released_by import has_current_questions
 from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.own_edition import Editions
@@ -65,7 +67,13 @@ def changes(name: str, choose: Random) -> dict[str, list[Change]]:
     Raises:
         AssignmentError: the course has no such assignment.
     """
-    return _read_changes(_current_file(name), choose)
+    table: dict[str, list[Change]] = {}
+    text = _current_file(name).with_name(f"{name}_variants.diff").read_text(encoding="utf-8")
+    _, *parts = re.split(r"^(?=@@ )", text, flags=re.MULTILINE)
+    for part in parts:
+        change = parse_change(part, choose.random())
+        table.setdefault(change.question, []).append(change)
+    return table
 
 
 def _current_file(name: str) -> Path:
@@ -74,20 +82,6 @@ def _current_file(name: str) -> Path:
             f"there is no assignment {name!r}, expected one of {', '.join(list_built_in_assignments())}"
         )
     return list_built_in_assignments()[name]
-
-
-def _changes_file(path: Path) -> Path:
-    return path.with_name(f"{path.stem}_variants.diff")
-
-
-def _read_changes(path: Path, random: Random) -> dict[str, list[Change]]:
-    table: dict[str, list[Change]] = {}
-    text = _changes_file(path).read_text(encoding="utf-8")
-    _, *parts = re.split(r"^(?=@@ )", text, flags=re.MULTILINE)
-    for part in parts:
-        change = parse_change(part, random.random())
-        table.setdefault(change.question, []).append(change)
-    return table
 
 
 def parse_change(text: str, chance: float) -> Change:
@@ -118,30 +112,9 @@ def make_variant(name: str, *, seed: str, language: str = "en") -> Variant:
         AssignmentError: there is no such assignment, or its text has changed since its variants
             were written.
     """
-    return _vary_file(_current_file(name), seed=seed, language=language)
-
-
-def published_editions(assignment: Assignment) -> Editions:
-    """Return all editions of one of the course's assignments, or of a variant under the name that
-    `vary` gives it. Return none for a notebook that an instructor has written or changed.
-    """
-    notebooks = [nb.read(path) for path in releases(assignment.name)]
-    original, _, seed = assignment.name.partition("-")
-    original_paths = releases(original) if seed else ()
-    for path in original_paths:
-        if not _changes_file(path).is_file():
-            continue
-        for language in ("en", "zh"):
-            text = nb.to_text(_vary_file(path, seed=seed, language=language).data)
-            notebooks.append(nb.parse(text.encode(), name=f"{assignment.name}.ipynb"))
-    is_published = any(notebook.edition == assignment.edition for notebook in notebooks)
-    return Editions(notebooks if is_published else ())
-
-
-def _vary_file(path: Path, *, seed: str, language: str) -> Variant:
-    name = path.stem
+    path = _current_file(name)
     random = Random(f"{seed} {name}")
-    table = _read_changes(path, random)
+    table = changes(name, random)
     original = nb.read(translation(path, language))
     # A change has the texts of both languages, so some occur only in the other notebook.
     other = nb.read(translation(path, "en" if language == "zh" else "zh"))
@@ -160,6 +133,24 @@ def _vary_file(path: Path, *, seed: str, language: str) -> Variant:
     return Variant(data, rules)
 
 
+def published_editions(assignment: Assignment, kept: Sequence[Notebook] = ()) -> Editions:
+    """Return both languages of one of the course's assignments, or of a variant under the name that
+    `vary` gives it, and the `kept` editions that the class has received. Return none for a notebook
+    that an instructor has written or changed.
+    """
+    notebooks = [nb.read(path) for path in releases(assignment.name)]
+    original, _, seed = assignment.name.partition("-")
+    if seed and original in list_built_in_assignments():
+        for language in ("en", "zh"):
+            text = nb.to_text(make_variant(original, seed=seed, language=language).data)
+            notebooks.append(nb.parse(text.encode(), name=f"{assignment.name}.ipynb"))
+    notebooks += kept
+    is_published = any(notebook.edition == assignment.edition for notebook in notebooks)
+    if is_published or has_current_questions(assignment.edition):
+        return Editions([*notebooks, assignment.notebook])
+    return Editions()
+
+
 def _replace_in_cells(cells: list[dict[str, Any]], old: str, new: str) -> bool:
     """Replace a text in all cells. Return True if a cell contains it."""
     sources = ["".join(cell["source"]) for cell in cells]
@@ -173,7 +164,7 @@ def original_of(assignment: Assignment) -> Assignment | None:
     name = str(assignment.notebook.homework.get(VARIANT_OF, ""))
     if name not in list_built_in_assignments():
         return None
-    # The variant may have been made by an earlier release.
+    # The variant may be in either language.
     texts = {cell.source for cell in assignment.notebook.cells}
     shared_cell_counts = {
         path: sum(cell.source in texts for cell in nb.read(path).cells) for path in releases(name)

@@ -53,7 +53,7 @@ def _parse_notes(data: Mapping[str, Any]) -> Notes:
             student: Origin(tuple(senders), group, is_certain)
             for student, (senders, group, is_certain) in data["origins"].items()
         }
-    else:  # up to 0.7.0, the groups were only numbered, and the senders were not noted
+    else:  # these notes only number the groups, and have no senders
         groups = {name_team(members): members for members in groups.values()}
         origins = {
             student: Origin(members, is_certain=False)

@@ -19,17 +19,21 @@ from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, load
 from k8sedu.homework.assignment.notebook import NotebookError
+from k8sedu.homework.assignment.released_by import has_current_questions, list_unversioned_editions
+from k8sedu.homework.submissions.kept_notebooks import find_kept_notebook
 from k8sedu.homework.submissions.owners import Owner
 from k8sedu.homework.submissions.roster import Submission
 
-EARLIER = "earlier"
-"""The folder with earlier editions, in a subfolder for each release."""
 MAX_SAMPLED_SUBMISSIONS = 9
 """The number of submissions that are checked to find a class's edition."""
 SAVED_ASSIGNMENT_FILE = "_assignment.ipynb"
 """The name of the copy that is stored with the results, so that feedback uses the same edition as
 grading.
 """
+
+
+class MissingEditionError(AssignmentError):
+    """An edition of one of the course's assignments that is neither in the package nor kept."""
 
 
 def list_built_in_assignments() -> dict[str, Path]:
@@ -85,8 +89,7 @@ def translate_assignment(assignment: Assignment, language: str | None) -> Assign
         or assignment.name not in list_built_in_assignments()
     ):
         return assignment
-    path = find_edition(assignment.name, assignment.edition) or find(assignment.name)
-    translated = load(translation(path, str(language)))
+    translated = load(find(assignment.name, language=str(language)))
     translated_ids = [question.id for question in translated.questions]
     original_ids = [question.id for question in assignment.questions]
     return translated if translated_ids == original_ids else assignment
@@ -98,7 +101,7 @@ def find_edition(name: str, edition: str) -> Path | None:
 
 
 def translation(path: Path, language: str) -> Path:
-    """Return the file of the same release of one of the course's assignments in a language."""
+    """Return the file of one of the course's assignments in a language."""
     folder = path.parent.parent if path.parent.name == "zh" else path.parent
     chinese = folder / "zh" / path.name
     return chinese if language == "zh" and chinese.is_file() else folder / path.name
@@ -114,7 +117,10 @@ def find_for_submissions(submissions: Iterable[Submission]) -> Path:
 
 
 def find_for_owners(
-    owners: Iterable[Owner], kept: Path | None = None, notebooks: Sequence[Path] = ()
+    owners: Iterable[Owner],
+    kept: Path | None = None,
+    notebooks: Sequence[Path] = (),
+    secret: Path | None = None,
 ) -> Path:
     """Return the assignment to which most of these notebooks belong, in the edition that was
     released, if it is known.
@@ -128,8 +134,10 @@ def find_for_owners(
             before. A newer k8sedu may have different questions.
         notebooks: the submissions, which show the questions of the class if its edition is not
             known.
+        secret: the course's secret, beside which `release` has kept the instructor's notebooks.
 
     Raises:
+        MissingEditionError: the class has other questions than the course's assignment has now.
         AssignmentError: no such assignment is found.
     """
     all_owners = list(owners)
@@ -152,42 +160,23 @@ def find_for_owners(
         # An edition is named by the beginning of its notebook's digest.
         if nb.digest_of(companion_files.read(path, is_instructors=True))[:12] == edition:
             return path
+    # An instructor's own notebook comes before its kept copy, because it may have corrections.
+    own_paths = [] if released else [*filter(is_instructors, reversed(local_paths))]
+    as_released = secret and find_kept_notebook(secret, name, edition)
+    saved = kept if released and kept in local_paths else None
+    if known_path := next(filter(None, (*own_paths, as_released, saved)), None):
+        return known_path
     if not released:
-        for path in reversed(local_paths):
-            if is_instructors(path):
-                return path
         raise AssignmentError(
             f"most notebooks belong to the assignment {name!r}; give its instructor's notebook as"
             " --assignment"
         )
-    newest = released[:2]  # in English and in Chinese
-    earlier = released[2:]
-    saved = [path for path in local_paths if path == kept]
-    return _choose_closest_edition([*newest, *saved, *earlier], notebooks)
+    return _choose_current_edition(released, edition, notebooks)
 
 
 def releases(name: str) -> list[Path]:
-    """Return all releases of one of the course's own assignments, the newest first; none for
-    others.
-    """
-    return (
-        [find(name), find(name, language="zh"), *_list_earlier_editions(name)]
-        if name in list_built_in_assignments()
-        else []
-    )
-
-
-def _list_earlier_editions(name: str) -> list[Path]:
-    """Return earlier editions of the assignment, so that a class in the middle of its term is
-    graded with the questions that it got.
-    """
-    folder = list_built_in_assignments()[name].parent / EARLIER
-    return [
-        path
-        for release in sorted(folder.glob("*"), reverse=True)
-        for path in (release / f"{name}.ipynb", release / "zh" / f"{name}.ipynb")
-        if path.is_file()
-    ]
+    """Return one of the course's own assignments in English and in Chinese; nothing for others."""
+    return [find(name), find(name, language="zh")] if name in list_built_in_assignments() else []
 
 
 def is_instructors(path: Path) -> bool:
@@ -198,21 +187,30 @@ def is_instructors(path: Path) -> bool:
         return False
 
 
-def _choose_closest_edition(candidates: Sequence[Path], notebooks: Sequence[Path]) -> Path:
-    """Return the edition whose questions match most of these notebooks, or the first one if none
-    match.
+def _choose_current_edition(
+    candidates: Sequence[Path], edition: str, notebooks: Sequence[Path]
+) -> Path:
+    """Return today's assignment in the language of these notebooks, which name another edition.
+
+    Raises:
+        MissingEditionError: that edition has other questions.
     """
     sample = []
     for path in notebooks[:MAX_SAMPLED_SUBMISSIONS]:
         with suppress(NotebookError, OSError):
             sample.append(nb.read(path))
-    if not sample:
-        return candidates[0]
-    matches: dict[Path, int] = {}
-    for path in candidates:
-        edition = load(path)
-        matches[path] = sum(has_same_visible_checks(edition, notebook) for notebook in sample)
-        if matches[path] == len(sample):
-            # No later edition can match more, and each is slow to load.
-            break
-    return max(candidates, key=lambda path: matches.get(path, 0))
+    texts = Counter(cell.source for notebook in sample for cell in notebook.cells)
+    closest = max(
+        candidates, key=lambda path: sum(texts[cell.source] for cell in nb.read(path).cells)
+    )
+    if has_current_questions(edition):
+        return closest
+    # The metadata may be lost or edited, so the checks in the notebooks decide.
+    assignment = load(closest)
+    matches = sum(has_same_visible_checks(assignment, notebook) for notebook in sample)
+    if edition in list_unversioned_editions() or matches * 2 < len(sample):
+        raise MissingEditionError(
+            f"most notebooks have other questions than {assignment.name} has now (edition"
+            f" {edition[:20]!r}); give the instructor's notebook of their release as --assignment"
+        )
+    return closest

@@ -327,12 +327,12 @@ def test_a_cell_below_the_checks_changes_no_answer(etcd_class: Any, change: str)
     assert points(etcd_class, {"q4a": answer}, add) == 36
 
 
-def test_visible_and_hidden_points_come_from_one_run(earlier_etcd: Any) -> None:
+def test_visible_and_hidden_points_come_from_one_run(single_calls: Any) -> None:
     """An answer that is right for the visible checks in one run, and for the hidden ones in
     another, earns no more than its first guess.
     """
     first = ANSWER.replace("wanted <", "wanted <=")
-    alone = marked(earlier_etcd, {"q4a": first}, lambda _: None)
+    alone = marked(single_calls, {"q4a": first}, lambda _: None)
     visible = [c.answer for q in alone.questions if q.id == "q4a" for c in q.checks if not c.hidden]
     both = (
         f"is_second = 'In' in globals()\n{first.replace('def answer', 'def first')}"
@@ -341,7 +341,7 @@ def test_visible_and_hidden_points_come_from_one_run(earlier_etcd: Any) -> None:
         "    if not is_second:\n        return first(*numbers)\n"
         f"    return '?' if f'answer{{numbers}}' in {visible} else second(*numbers)"
     )
-    assert marked(earlier_etcd, {"q4a": both}, lambda _: None).raw == alone.raw < 36
+    assert marked(single_calls, {"q4a": both}, lambda _: None).raw == alone.raw < 12
 
 
 def test_a_failed_cell_is_named_only_if_points_were_lost_below_it(etcd_class: Any) -> None:
@@ -361,14 +361,14 @@ def test_a_failed_cell_is_named_only_if_points_were_lost_below_it(etcd_class: An
     assert error.startswith("the cell #4 did not finish (error)")
 
 
-def test_notes_on_cells_do_not_reveal_hidden_checks(earlier_etcd: Any) -> None:
+def test_notes_on_cells_do_not_reveal_hidden_checks(single_calls: Any) -> None:
     """The notes on a cell that fails are the same, whether the hidden checks pass or not."""
 
     def add(cells: Cells) -> None:
         cells.insert(3, own("!ls\n1 / 0"))
 
-    right = marked(earlier_etcd, {"q4a": ANSWER}, add)
-    wrong = marked(earlier_etcd, {"q4a": ANSWER.replace("wanted <", "wanted <=")}, add)
+    right = marked(single_calls, {"q4a": ANSWER}, add)
+    wrong = marked(single_calls, {"q4a": ANSWER.replace("wanted <", "wanted <=")}, add)
     assert wrong.raw < right.raw
     assert not any(question.shows_fault for question in wrong.questions)
     assert wrong.notes == right.notes

@@ -19,19 +19,21 @@ from k8sedu.homework.marking.own_edition import Editions
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports import autograder, gradebook, variants
 from k8sedu.homework.submissions import sources
+from k8sedu.homework.submissions.kept_notebooks import keep_notebook
 from tests.homework.conftest import hand_in, reference
 
 NEW = Path("package/mini.ipynb")
-OLD = Path("package/earlier/0.4.0/mini.ipynb")
-LENIENT = Path("package/earlier/0.3.0/mini.ipynb")
+OLD = Path("old/mini.ipynb")
+LENIENT = Path("lenient/mini.ipynb")
 CORRECTED = ("half(7), 4", "half(7), 3")
 
 
 def publish(path: Path, *changes: tuple[str, str]) -> None:
-    """Put an edition of the assignment into the package."""
+    """Write an edition of the assignment, and keep it as `release` does."""
     write(*changes)
     path.parent.mkdir(parents=True, exist_ok=True)
     Path("mini.ipynb").replace(path)
+    keep_notebook(load(path), Path("course.secret"))
     variants = "@@ q2 @@ two more / 多二\n-] + 1\n+] + 2\n"
     path.with_name("mini_variants.diff").write_text(variants, encoding="utf-8")
 
@@ -153,17 +155,6 @@ def test_a_moved_import_needs_no_note(options: tuple[str, ...]) -> None:
         publish(NEW, CORRECTED)
     grade(*options)
     assert (marks(), marks("notes")) == (["6.0"] * 3, [""] * 3)
-
-
-def test_a_variant_that_is_made_again_keeps_its_editions() -> None:
-    """`vary` with the same seed writes another notebook after an upgrade."""
-    for student, content in (("ada", OLD.read_bytes()), ("bo", NEW.read_bytes())):
-        NEW.write_bytes(content)
-        call("vary mini --seed x --force")
-        submit(student, Path("mini-x.ipynb"))
-    submit("chen", Path("mini-x.ipynb"))
-    grade()
-    assert marks() == ["6.0"] * 3
 
 
 def test_a_late_student_gets_the_edition_of_the_class() -> None:

@@ -315,27 +315,25 @@ def test_late_and_unsandboxed_work_is_told(raft_class: Any, ada: Result) -> None
     assert "迟交 2.0 小时" in feedback.page(raft_class.assignment, changed, language="zh")
 
 
-def test_a_transaction_is_shown_and_a_hidden_check_is_not(earlier_etcd: Any) -> None:
+def test_a_transaction_is_shown_and_a_hidden_check_is_not(single_calls: Any) -> None:
     """There is one film of commands per answer; arguments of hidden checks are shown only when they
     are revealed.
     """
-    answers = {
-        "q2b": "def update(key, seen, value):\n    return f'put {key} {value}' if seen > 2 else 3"
-    }
-    result = earlier_etcd.mark(answers)
+    answers = {"q2b": "def update(key, seen, value):\n    return f'put {key} next'"}
+    result = single_calls.mark(answers)
     pages = [
-        feedback.page(earlier_etcd.assignment, result, reveal=reveal) for reveal in (False, True)
+        feedback.page(single_calls.assignment, result, reveal=reveal) for reveal in (False, True)
     ]
-    assert [page.count('class="k8sedu-film"') for page in pages] == [1, 2]
+    assert [page.count('class="k8sedu-film"') for page in pages] == [1, 3]
     hidden = [
         question._replace(checks=tuple(check._replace(hidden=True) for check in question.checks))
         for question in result.questions
     ]
     masked = result._replace(questions=tuple(hidden))
-    assert feedback.page(earlier_etcd.assignment, masked).count('class="k8sedu-film"') == 0
+    assert feedback.page(single_calls.assignment, masked).count('class="k8sedu-film"') == 0
     assert (
-        feedback.page(earlier_etcd.assignment, masked, reveal=True).count('class="k8sedu-film"')
-        == 2
+        feedback.page(single_calls.assignment, masked, reveal=True).count('class="k8sedu-film"')
+        == 3
     )
 
 

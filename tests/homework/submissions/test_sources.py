@@ -10,7 +10,6 @@ from click.testing import CliRunner
 
 from k8sedu.cli import main
 from k8sedu.course.lessons import copy_lessons, home
-from k8sedu.homework.answers.submission import has_same_visible_checks
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import AssignmentError, load
 from k8sedu.homework.reports import trial
@@ -69,21 +68,18 @@ def test_students_get_lessons_without_solutions(installed: Path, tmp_path: Path)
     ]
 
 
-@pytest.mark.parametrize("name", ["raft", "etcd", "managers"])
-def test_a_class_is_marked_by_what_it_was_asked(tmp_path: Path, name: str) -> None:
-    """A release in the middle of a semester changes an assignment for the next class, but not the
-    current marks.
-    """
+@pytest.mark.parametrize("language", ["en", "zh"])
+def test_an_unknown_edition_counts_only_with_the_same_checks(tmp_path: Path, language: str) -> None:
+    """A student may edit the metadata, but other questions are never graded with today's."""
     handed_in = tmp_path / "ada.ipynb"
-    earlier = (home() / "homework" / sources.EARLIER).glob(f"*/{name}.ipynb")
-    for edition in (*earlier, sources.find(name)):
-        handed_in.write_text(
-            nb.to_text(make_student_notebook(load(edition), student="ada", seed=7)),
-            encoding="utf-8",
-        )
-        owner = Owner("ada", 7, name, "one with other hidden checks")
-        chosen = sources.find_for_owners([owner], notebooks=[handed_in])
-        assert has_same_visible_checks(load(chosen), nb.read(handed_in))
+    edition = sources.find("raft", language=language)
+    text = nb.to_text(make_student_notebook(load(edition), student="ada", seed=7))
+    owner = Owner("ada", 7, "raft", "unknown")
+    handed_in.write_text(text, encoding="utf-8")
+    assert sources.find_for_owners([owner], notebooks=[handed_in]) == edition
+    handed_in.write_text(text.replace("check(", "check(*(), "), encoding="utf-8")
+    with pytest.raises(sources.MissingEditionError, match="other questions than raft has now"):
+        sources.find_for_owners([owner], notebooks=[handed_in])
 
 
 def test_an_own_assignment_is_found_beside_the_submissions(

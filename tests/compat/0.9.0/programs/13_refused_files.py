@@ -14,7 +14,7 @@ from k8sedu.cli import main
 # 0.8.0 gave s1 and s2 no points. The grades of s2 and s3 were accepted as they are, and the file of s4 was withdrawn.
 LINES = [
     "manual settle g.csv",
-    "grade -o g.csv --regrade --workers 1",
+    "grade -o g.csv --upgrade --workers 1",
     "manual withdraw g.csv 51",  # the handout of s4 is back
     "manual settle g.csv s5 --as-is",
     # s1 sends late work. s7 has sent work and then the handout, which `collect` has set aside.
