@@ -2,12 +2,12 @@
 #
 # The first call makes an environment in .venv and installs into it the versions that requirements/ names; later calls start at once, until
 # these or pyproject.toml change. VERSIONS=newest installs the newest instead, for a package index that lacks one of them.
-# You need Python 3.11 or newer, and a network the first time. Choose a Python with `make lab PYTHON=/path/to/python3`.
+# You need Python 3.14 or newer, and a network the first time. Choose a Python with `make lab PYTHON=/path/to/python3`.
 
 VENV := .venv
 BIN := $(VENV)/bin
-PYTHON ?= $(shell for python in python3 python3.15 python3.14 python3.13 python3.12 python3.11 python; do \
-	$$python -c 'import sys; sys.exit(sys.version_info < (3, 11))' >/dev/null 2>&1 && { echo $$python; break; }; done)
+PYTHON ?= $(shell for python in python3 python3.15 python3.14 python; do \
+	$$python -c 'import sys; sys.exit(sys.version_info < (3, 14))' >/dev/null 2>&1 && { echo $$python; break; }; done)
 LAB_FLAGS ?=
 PYTEST_FLAGS ?=
 LOCK_FLAGS ?=
@@ -136,7 +136,7 @@ define install
 endef
 
 $(BIN)/python:
-	@test -n '$(PYTHON)' || { echo 'No Python 3.11 or newer was found. Install one, or name it: make lab PYTHON=/path/to/python3' >&2; exit 1; }
+	@test -n '$(PYTHON)' || { echo 'No Python 3.14 or newer was found. Install one, or name it: make lab PYTHON=/path/to/python3' >&2; exit 1; }
 	@$(PYTHON) -c 'import ensurepip, venv' 2>/dev/null || { \
 		echo '$(PYTHON) cannot make environments: its venv module is missing. On Debian and Ubuntu: apt-get install python3-venv' >&2; exit 1; }
 	@echo 'Making the environment $(VENV) with $(PYTHON).'

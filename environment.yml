@@ -3,29 +3,36 @@ name: k8sedu
 channels:
   - conda-forge
 dependencies:
-  - python>=3.11,<3.16
-  - anywidget>=0.9.13
-  - click>=8.2
-  - cloudpickle>=3
-  - cryptography>=45.0.5
-  - fonttools>=4.55
-  - ipython>=7.34
-  - ipywidgets>=7.7.1
-  - loky>=3.5,<4
-  - matplotlib-base>=3.10
-  - mistune>=3
-  - networkx>=3.3
-  - numpy>=1.26
-  - pandas>=2.2.2
-  - pillow>=10.1
-  - pyyaml>=6
-  - simpy>=4.1,<4.2
-  - tqdm>=4.66
-  - traitlets>=5.7.1
-  - ipykernel>=6.29
-  - jupyterlab>=4.2,<5
-  - nbclient>=0.10
-  - nbformat>=5.10
+  - python>=3.14,<3.16
+  - anywidget>=0.11
+  - chardet>=7.4.3
+  - click>=8.3.1
+  - cloudpickle>=3.1.2
+  - cryptography>=47
+  - dateparser>=1.4.3
+  - filelock>=4.2
+  - fonttools>=4.62.1
+  - ftfy>=6.3.1
+  - ipython>=9.12
+  - ipywidgets>=8.1.9
+  - loky>=3.5.6,<4
+  - matplotlib-base>=3.10.8
+  - mistune>=3.3.4
+  - networkx>=3.6.1
+  - numpy>=2.4.6
+  - pandas>=3.0.2
+  - pillow>=12.2
+  - platformdirs>=4.9.4
+  - pyjwt>=2.15.1
+  - pyyaml>=6.0.3
+  - simpy>=4.1.2,<4.2
+  - tqdm>=4.67.3
+  - traitlets>=5.14.3
+  - wcwidth>=0.6
+  - ipykernel>=7.4
+  - jupyterlab>=4.6.4,<5
+  - nbclient>=0.11
+  - nbformat>=5.11.1
   - pip
   - pip:
       - --editable .

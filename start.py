@@ -48,8 +48,8 @@ def open_course() -> int:
 
 
 if __name__ == "__main__":
-    if sys.version_info < (3, 11):  # noqa: UP036 (any Python may run this file)
-        sys.exit(f"k8sedu needs Python 3.11 or newer, but this is {sys.version.split()[0]}.")
+    if sys.version_info < (3, 14):  # noqa: UP036 (any Python may run this file)
+        sys.exit(f"k8sedu needs Python 3.14 or newer, but this is {sys.version.split()[0]}.")
     try:
         if not is_installed():
             install()

@@ -14,7 +14,6 @@ import re
 import shutil
 import subprocess
 import sys
-import sysconfig
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -57,22 +56,16 @@ REASONS = {
 
 def main(purpose: str, *, newest: bool = False) -> None:
     """Install for a purpose, or end with a sentence."""
+    if sys.version_info < (3, 14):  # noqa: UP036 (the environment may be older than the checkout)
+        sys.exit(
+            f"k8sedu needs Python 3.14 or newer, but {sys.prefix} has {platform.python_version()};"
+            " delete that folder, and try again."
+        )
     if newest:
         pip("--upgrade", f"--editable=.[{EXTRAS[purpose]}]")
     else:
         pip("--no-deps", "--require-hashes", f"--requirement={HERE.name}/{purpose}.txt")
         pip("--no-deps", "--no-build-isolation", "--editable=.")
-    for file in Path(sysconfig.get_path("purelib")).glob("*k8sedu*.pth"):
-        escape_path(file)
-
-
-def escape_path(file: Path) -> None:
-    """Rewrite the `.pth` file of an editable installation in ASCII. It is written in UTF-8, but
-    Python 3.11 on Windows reads it in the code page.
-    """
-    folder = file.read_text(encoding="utf-8").strip()
-    if not folder.isascii():
-        file.write_text(f"import sys; sys.path.append({folder!a})\n", encoding="ascii")
 
 
 def installer() -> list[str]:

@@ -8,8 +8,6 @@ are locked already stay, unless `make lock LOCK_FLAGS=--upgrade` asks for newer 
 - `lab.txt`, `docs.txt`, `test.txt`: what `make lab`, `make docs` and `make test` install of it
 - `mutants.txt`, `quick.txt`: what `make mutants` and `make quick` add
 - `overrides.in` is written by hand, and lifts version limits in those two files
-- `lowest.txt`: the oldest versions that pyproject.toml admits, for the test that they work; without
-  nbgrader
 """
 
 import os
@@ -31,29 +29,25 @@ OLDEST = tomllib.loads(PYPROJECT.read_text(encoding="utf-8"))["project"][
     "requires-python"
 ].removeprefix(">=")
 
-LINTERS = {"mypy", "pandas-stubs", "ruff", "types-networkx", "types-tqdm"}
-"""They judge by the rules of their version, so an old one has nothing to say about this code."""
-
-NEEDS_NEWER = "nbgrader"
-"""An extra that needs a newer IPython than Google Colab has. Without it, `lowest.txt` has the
-versions of IPython, ipywidgets and traitlets with which Colab's own kernel runs.
+LEFT_OUT = "rfc3987-syntax"
+"""jsonschema works without it. With it, each process that reads a notebook compiles a grammar for
+two seconds, and so does JupyterLab.
 """
 
-HELD = ["jsonschema>=4.24,<4.25"]
-"""Held back: later ones compile a grammar for two seconds in each process that reads a notebook,
-and whenever JupyterLab starts.
-"""
-
-NOT_HELD = ["cryptography>=49; sys_platform != 'darwin' or platform_machine != 'x86_64'"]
-"""uv prefers one version for all systems, which would be the last one for Intel Macs."""
-
+INTEL_MAC = "sys_platform == 'darwin' and platform_machine == 'x86_64'"
+ELSEWHERE = "sys_platform != 'darwin' or platform_machine != 'x86_64'"
 WITH_WHEELS = [
-    "argon2-cffi-bindings<26",
+    f"argon2-cffi-bindings<26; {INTEL_MAC}",
+    f"argon2-cffi-bindings>=26; {ELSEWHERE}",
+    f"cryptography>=49; {ELSEWHERE}",
     "google-re2<1.1.20261208; sys_platform == 'darwin' and python_version < '3.15'",
     "google-re2>=1.1.20261208; sys_platform != 'darwin' or python_version >= '3.15'",
-    "nbconvert<7.18",
+    f"nbconvert<7.18; {INTEL_MAC}",
+    f"nbconvert>=7.18; {ELSEWHERE}",
 ]
-"""Held back, because some Macs would have to compile later ones, or what these depend on."""
+"""Held back on the Macs that would have to compile later ones, or what these depend on. The other
+machines are named, too, because uv prefers one version for all.
+"""
 
 STUDENTS_MACHINES = ("x86_64-pc-windows-msvc", "aarch64-apple-darwin", "x86_64-apple-darwin")
 OLDEST_MACOS = "14.0"
@@ -64,33 +58,14 @@ NEWER_MACOS = {"3.15": "15.0"}
 def main(flags: list[str]) -> None:
     """Write the files, and check that `make lab` needs no compiler."""
     project = tomllib.loads(PYPROJECT.read_text(encoding="utf-8"))
-    extras, builders = (
-        project["project"]["optional-dependencies"],
-        project["build-system"]["requires"],
-    )
-    resolve("all.txt", [*builders, *HELD, *NOT_HELD, *WITH_WHEELS], "--all-extras", *flags)
+    builders = project["build-system"]["requires"]
+    resolve("all.txt", [*builders, *WITH_WHEELS], "--all-extras", *flags)
     same = ("--constraints=requirements/all.txt", "--no-annotate", "--upgrade")
     for purpose, wanted in EXTRAS.items():
         options = [f"--extra={extra}" for extra in wanted.split(",")]
         resolve(f"{purpose}.txt", builders, *options, *same)
     for group, packages in project["dependency-groups"].items():
         resolve(f"{group}.txt", packages, "--overrides=requirements/overrides.in", *same)
-    tools = [line for line in extras.pop("test") if name_of(line) not in LINTERS]
-    del extras[NEEDS_NEWER]
-    declared = sum(extras.values(), project["project"]["dependencies"] + tools + builders)
-    again = [
-        f"--upgrade-package={name_of(line)}" for line in declared
-    ]  # or what was the lowest before would stay
-    used = [f"--extra={extra}" for extra in extras]
-    resolve(
-        "lowest.txt",
-        tools + builders + HELD,
-        *used,
-        "--resolution=lowest-direct",
-        "--no-annotate",
-        *again,
-        *flags,
-    )
     classifiers = " ".join(project["project"]["classifiers"])
     for machine, python in product(STUDENTS_MACHINES, re.findall(r"3\.\d+", classifiers)):
         expect_wheels(PYPROJECT.parent / "requirements" / "lab.txt", machine, python)
@@ -118,11 +93,6 @@ def expect_wheels(lock: Path, machine: str, python: str) -> None:
         sys.exit(f"The wheels for {machine} could not be checked: {done.stderr.strip()}")
 
 
-def name_of(requirement: str) -> str:
-    """The package in a line such as "simpy>=4.1"."""
-    return re.split(r"[^\w.-]", requirement)[0]
-
-
 def resolve(name: str, more: list[str], *options: str) -> None:
     """Let uv write one of the files: for pyproject.toml, and for more packages, which it reads from
     its standard input.
@@ -140,6 +110,7 @@ def resolve(name: str, more: list[str], *options: str) -> None:
         "--universal",
         f"--python-version={OLDEST}",
         "--generate-hashes",
+        f"--no-emit-package={LEFT_OUT}",
         "--custom-compile-command=make lock",
         *options,
     ]

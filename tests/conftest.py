@@ -16,13 +16,13 @@ import signal
 import sys
 import threading
 from collections.abc import Generator, Iterator
-from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from typing import Any
 
 import pytest
 from hypothesis import HealthCheck, settings
+from hypothesis.internal.conjecture import providers
 from support import needs
 from timing import tiers
 from timing.durations import Stopwatch
@@ -57,10 +57,7 @@ settings.register_profile(
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "ci" if os.environ.get("CI") else "dev"))
 # Hypothesis parses each loaded module of the project, to use its constants in examples. That is
 # slow, and the examples would depend on what other tests have imported. It has no setting.
-with suppress(ImportError):  # the lowest version that we admit does not do this yet
-    from hypothesis.internal.conjecture import providers
-
-    providers.is_local_module_file = lambda _path: False
+providers.is_local_module_file = lambda _path: False
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

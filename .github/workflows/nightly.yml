@@ -16,20 +16,20 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        python: ["3.11", "3.15"] # the lowest versions are locked for Python 3.11
+        python: ["3.14", "3.15"]
     container:
       # Debian as root, which .ci/equipped needs.
       image: python:${{ matrix.python }}-bookworm
       # bubblewrap creates namespaces and mounts, and the sandboxes' tests leave orphans to reap.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Let root use the checkout

@@ -23,16 +23,16 @@ jobs:
       contents: read
       pages: read
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
           python-version-file: .python-version
           cache: pip
           cache-dependency-path: requirements/test.txt
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - name: Install a Chinese font for the charts
         run: sudo apt-get update && sudo apt-get install --yes fonts-noto-cjk
       - name: Install the locked versions
@@ -42,7 +42,7 @@ jobs:
           ADDRESS: ${{ steps.pages.outputs.base_url }}
           PYTHONPATH: docs
         run: python -m generator.pages build/pages "$ADDRESS"
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: build/pages
 
@@ -58,4 +58,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -29,7 +29,7 @@ from k8sedu.host.installing import (
 )
 from k8sedu.versions import version_of
 
-OLDEST_PYTHON = (3, 11)
+OLDEST_PYTHON = (3, 14)
 
 
 class Part(NamedTuple):
@@ -131,7 +131,7 @@ def parts() -> list[Part]:
 
 def _list_required_parts() -> Iterator[Part]:
     yield Part(
-        "Python", "everything; 3.11 or newer", "install a newer Python", find_python, required=True
+        "Python", "everything; 3.14 or newer", "install a newer Python", find_python, required=True
     )
     yield Part("k8sedu", "everything", "", lambda: __version__, required=True)
     for name, purpose in REQUIRED.items():
@@ -174,10 +174,14 @@ def _list_optional_parts() -> Iterator[Part]:
 
 REQUIRED = {
     "anywidget": "live animations and labs",
+    "chardet": "files that are not in UTF-8",
     "click": "the command line",
     "cloudpickle": "a notebook's functions in worker processes",
     "cryptography": "the certificates of a served cluster",
+    "dateparser": "dates in Moodle's worksheets",
+    "filelock": "the data folders of servers",
     "fonttools": "pictures as figures for papers",
+    "ftfy": "class lists with garbled letters",
     "ipython": "output in notebooks",
     "ipywidgets": "the controls of labs",
     "loky": "worker processes",
@@ -187,10 +191,13 @@ REQUIRED = {
     "numpy": "schedulers",
     "pandas": "tables",
     "pillow": "GIF files and pictures in exports",
+    "platformdirs": "k8sedu's own folders",
+    "pyjwt": "the tokens of a served cluster",
     "pyyaml": "manifests",
     "simpy": "simulations",
     "tqdm": "progress bars",
     "traitlets": "widgets",
+    "wcwidth": "the scheduler's tables",
 }
 """Packages installed with k8sedu → what each is for."""
 
@@ -206,7 +213,6 @@ OPTIONAL = {
     "python-pptx": "PowerPoint files",
     "av": "MP4 files",
     "myst-parser": "building the manual",
-    "chardet": "class lists that are not in UTF-8",
     "openpyxl": "writing grades to Excel files",
     "python-calamine": "reading class lists from Excel files",
     "xlrd": "reading class lists from old Excel files",

@@ -11,7 +11,6 @@ Left out: limits on memory, which the sandbox sets, and a loop inside a built-in
 """
 
 import _thread
-import opcode
 import os
 import signal
 import sys
@@ -38,8 +37,6 @@ MAX_STALLED_CHECKS = 25
 """The number of checks in a row that may find the function in the same line. This stops a function
 that sleeps, which uses no processor time.
 """
-
-_JUMP_TO_ITSELF = bytes([opcode.opmap["JUMP_BACKWARD"], 1])
 
 
 class EndlessLoopError(BaseException):
@@ -110,10 +107,8 @@ class LineLimit:
         if self._is_on:
             sys.settrace(self._watch)
 
-    def _watch(self, frame: FrameType, event: str, _argument: Any) -> Any:
+    def _watch(self, _frame: FrameType, _event: str, _argument: Any) -> Any:
         """Count one line. This is the trace function."""
-        if event == "call" and _JUMP_TO_ITSELF in frame.f_code.co_code:
-            frame.f_trace_opcodes = True  # Python 3.11 reports no lines for `while True: pass`
         self._lines_left -= 1
         if self._lines_left < 0:
             raise EndlessLoopError(self._max_lines)

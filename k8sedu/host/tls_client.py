@@ -1,12 +1,9 @@
-"""Verify the certificate of a TLS server by the rules of Go, on every version of Python.
+"""Verify the certificate of a TLS server by the rules of Go.
 
 Kubernetes, kubectl and etcd are written in Go, so users expect a certificate that works there to
-work here. Python's defaults differ in three ways:
+work here. Python's defaults differ in two ways:
 
-- From 3.13 on, Python rejects an authority without the key usage extension, which is what
-  `openssl req -x509` writes.
-- Before 3.13, Python trusts a certificate in a bundle only if it is self-signed. Go also trusts an
-  intermediate authority, or the server's own certificate.
+- Python rejects an authority without the key usage extension, which `openssl req -x509` leaves out.
 - Python accepts the host in the common name. Go requires a subject alternative name.
 
 Source: Go, crypto/x509/verify.go; Python documentation, "ssl", `create_default_context`.
@@ -29,6 +26,5 @@ def client_context(
     text = cadata.decode("ascii", "replace").replace("\ufffd", "?")
     context = ssl.create_default_context(cafile=cafile or None, cadata=text or None)
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     context.hostname_checks_common_name = False
     return context

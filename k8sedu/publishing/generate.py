@@ -29,7 +29,6 @@ from k8sedu.host.files import write_whole
 from k8sedu.markup import formulas
 from k8sedu.markup.notebook import Notebook, NotebookError, join_text_field
 from k8sedu.publishing import previews, tables, tour
-from k8sedu.publishing.website import online
 from k8sedu.text.mathml import mathml
 from k8sedu.web.pages.execution import execute
 from k8sedu.web.pages.notebook import read
@@ -114,8 +113,7 @@ def notebook(lesson: Source, language: str, stills: Mapping[str, list[previews.O
     prompts = _render_prompts(lesson, language)
     outputs = {name: [*stills.get(name, ()), *texts] for name, texts in prompts.items()}
     outputs[BEGIN] = [previews.start_advice(language)]
-    text = _serialize_notebook(cells(lesson, language), outputs)
-    return online.lesson_of(text, online.repository()) if lesson.is_ours else text
+    return _serialize_notebook(cells(lesson, language), outputs)
 
 
 def _render_prompts(lesson: Source, language: str) -> dict[str, list[previews.Output]]:

@@ -183,7 +183,7 @@ def _refuse_to_save(instance: object) -> NoReturn:
 def _is_plain_class(kind: type) -> bool:
     """Return whether a class keeps its state in attributes, as every `class` statement does."""
     if kind.__basicsize__ == object.__basicsize__ and not kind.__itemsize__:
-        return True  # it has no room for more, like `Generic`, which is built in since Python 3.12
+        return True  # it has no room for more, like `Generic`, which is built in
     names = vars(kind)
     has_attributes = "__slots__" in names or bool(kind.__dictoffset__)
     has_own_memory = isinstance(names.get("__new__"), BuiltinFunctionType)

@@ -49,7 +49,7 @@ class SimulationError(K8sEduError, ValueError):
 
 
 class UnknownParameterError(SimulationError, TypeError):
-    """A run has no parameter with this name. Since Python 3.13, programs expect a TypeError."""
+    """A run has no parameter with this name. For `_replace`, programs expect a TypeError."""
 
 
 class SettingWarning(UserWarning):

@@ -8,9 +8,9 @@ from typing import Any
 
 import pandas as pd
 
-TEXT = pd.Series([""]).dtype.name
-"""The default type of text: `str`, or `object` before pandas 3. With the type `string`, a filter
-such as `table.result != "old"` would drop the rows without a result.
+TEXT = "str"
+"""The default type of text. With the type `string`, a filter such as `table.result != "old"` would
+drop the rows without a result.
 """
 TYPES = {bool: "boolean", int: "Int64", float: "float64", str: TEXT}
 """The types of pandas that allow missing values, so that a term of 3 is not shown as 3.0."""

@@ -96,7 +96,7 @@ def test_a_debugger_keeps_its_trace_function() -> None:
 
 
 def test_a_loop_on_one_line_is_stopped() -> None:
-    """Python 3.11 compiles `while True: pass` to one jump, for which it reports no lines."""
+    """`while True: pass` never leaves its line, but each turn counts."""
     names: dict[str, Any] = {}
     exec("def endless():\n    while True: pass", names)
     with pytest.raises(EndlessLoopError):

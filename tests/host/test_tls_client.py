@@ -18,7 +18,6 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key
 from support.needs import path_of
 
-from k8sedu.host.tls_client import client_context
 from k8sedu.kube.apiserver.webhooks import NoAnswerError, send_review
 from k8sedu.kube.rest.certificates import Key, Subject
 
@@ -163,11 +162,3 @@ def test_a_service_is_verified_by_its_name(host: str, tmp_path: Path) -> None:
     """A webhook behind an ExternalName may have the certificate that a real cluster expects."""
     with serving(certificate("localhost", "root", host), tmp_path) as url:
         assert reviewed(url, ROOT, service={"name": "hook", "namespace": "default"}) == ("seen",)
-
-
-def test_the_strict_default_of_newer_pythons_is_undone(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Simulates Python 3.13, so that older ones test this, too."""
-    strict = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    strict.verify_flags |= ssl.VERIFY_X509_STRICT
-    monkeypatch.setattr(ssl, "create_default_context", lambda **_: strict)
-    assert not client_context().verify_flags & ssl.VERIFY_X509_STRICT

@@ -4,7 +4,6 @@ and all streams are pipes in code page 1252.
 
 import json
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -177,17 +176,3 @@ def test_etcd_keeps_and_locks_its_data_and_obeys_typed_lines(windows: Windows) -
         assert "another process is using" in windows.run(*serve, code=1)
         first.communicate(b"quit\r\n", PATIENCE_S)
     assert "n2  stopped\n" in windows.run(*serve, typed=b"stop n2\r\nmembers\r\nquit")
-
-
-def test_an_editable_installation_below_a_chinese_name(windows: Windows) -> None:
-    """Python finds the folder in a `.pth` file only after `install.py` has escaped it."""
-    shutil.copy(ROOT / "requirements" / "install.py", windows.folder)
-    program = """
-import install, pathlib, site, sys
-folder, file = pathlib.Path("课程").absolute(), pathlib.Path("k8sedu.pth")
-folder.mkdir()
-file.write_text(str(folder), encoding="utf-8")
-install.escape_path(file)
-site.addsitedir(".")
-print(str(folder) in sys.path)"""
-    assert windows.run("python", "-c", program) == "True\n"

@@ -130,7 +130,7 @@ def test_make_without_python_says_which_is_needed(fresh: Path) -> None:
     """Without a suitable Python, the message says what to do."""
     answer = make(fresh, "lab", "PYTHON=")
     assert answer.returncode != 0
-    assert "No Python 3.11 or newer was found" in answer.stderr
+    assert "No Python 3.14 or newer was found" in answer.stderr
 
 
 def test_make_without_venv_names_the_package(fresh: Path) -> None:

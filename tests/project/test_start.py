@@ -48,6 +48,6 @@ def test_a_missing_wheel_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     monkeypatch.syspath_prepend(ROOT / "requirements")
     monkeypatch.setenv("PATH", str(Path(path_of("uv")).parent), prepend=os.pathsep)
     expect_wheels = runpy.run_path(str(ROOT / "requirements" / "lock.py"))["expect_wheels"]
-    expect_wheels(lock, "x86_64-pc-windows-msvc", "3.13")
-    with pytest.raises(SystemExit, match=r"tiny has no wheel for Python 3\.13 on x86_64-apple"):
-        expect_wheels(lock, "x86_64-apple-darwin", "3.13")
+    expect_wheels(lock, "x86_64-pc-windows-msvc", "3.14")
+    with pytest.raises(SystemExit, match=r"tiny has no wheel for Python 3\.14 on x86_64-apple"):
+        expect_wheels(lock, "x86_64-apple-darwin", "3.14")

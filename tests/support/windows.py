@@ -41,7 +41,7 @@ def simulate() -> None:
     """Change this process."""
     _select_only_sockets()
     _ignore_signals_while_waiting()
-    # As on Windows; from Python 3.13 on, the other implementation needs O_NONBLOCK.
+    # As on Windows; the other implementation needs O_NONBLOCK.
     shutil._rmtree_impl = shutil._rmtree_unsafe
     shutil._use_fd_functions = False
     subprocess.Popen.kill = lambda process: process.send_signal(9)  # it would need SIGKILL

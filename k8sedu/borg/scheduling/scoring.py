@@ -101,7 +101,7 @@ def stranded_share(free: Shares) -> Share:
 
 def mean(shares: Shares) -> Share:
     """Return the mean of several shares for each machine."""
-    # Not `sum`: since Python 3.12 it corrects rounding errors for floats but not for arrays, so one
+    # Not `sum`: it corrects rounding errors for floats but not for arrays, so one
     # machine and a column could get different scores.
     return reduce(add, shares) / len(shares)
 

@@ -158,7 +158,7 @@ class Settings(NamedTuple):
                 name: BorgJob.of(jobs_by_name[name])._replace(**extra_fields).checked()
                 for name, extra_fields in self.extras.items()
             }
-        except (ValueError, TypeError) as error:  # an unknown field is a TypeError from Python 3.13
+        except (ValueError, TypeError) as error:  # an unknown field is a TypeError
             raise BorgRunError(
                 f"the extras {dict(self.extras)!r} are not valid: {error}"
             ) from error

@@ -84,11 +84,7 @@ def _find_comments_and_strings(source: str) -> Iterator[str]:
     """Return the comments and strings in a piece of code."""
     try:
         for token in tokenize.generate_tokens(io.StringIO(source).readline):
-            # The text of an f-string is tested by name, since that token is new in Python 3.12.
-            if (
-                token.type in (tokenize.COMMENT, tokenize.STRING)
-                or tokenize.tok_name[token.type] == "FSTRING_MIDDLE"
-            ):
+            if token.type in (tokenize.COMMENT, tokenize.STRING, tokenize.FSTRING_MIDDLE):
                 yield token.string.strip("#'\" \n")
     except tokenize.TokenError, SyntaxError, ValueError:
         return

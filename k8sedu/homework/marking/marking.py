@@ -83,9 +83,8 @@ INCONSISTENT_ANSWER_FLAG = "the answer to {} is right in one run of the notebook
 """Note for the grader; see `tries.has_inconsistent_answers`."""
 
 _grading_lock = threading.Lock()
-"""The threads of a Dask worker take turns, because they share one sandbox, and because creating
-syntax trees is not thread-safe in CPython 3.11. More processes make grading faster; more threads do
-not.
+"""The threads of a Dask worker take turns, because they share one sandbox. More processes make
+grading faster; more threads do not.
 """
 
 

@@ -60,7 +60,8 @@ NO_SANDBOX = (
     " again with the grades, or set unsandboxed=True in run_autograder, which lets students forge"
     " their grades"
 )
-DENO = "deno>=2.9.8"
+PYTHON = "3.15"
+DENO = "deno>=2.9.10"
 STORED_ONLY = "stored-grades-only"
 """The file that says that another release of k8sedu has graded the class."""
 OTHER_RELEASE = (
@@ -77,10 +78,11 @@ SETUP = f"""#!/usr/bin/env bash
 set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive  # otherwise tzdata asks for a location and waits
 apt-get update
-for python in python3.14 python3.13 python3.12 python3.11 none; do "$python" -c "" 2> /dev/null && break; done
-if [ "$python" = none ]; then apt-get install -y python3.11; python=python3.11; fi
-apt-get install -y bubblewrap "$python-venv"
-"$python" -m venv {ROOT}/python
+apt-get install -y --no-install-recommends bubblewrap ca-certificates python3-pip
+# The distribution's Python is too old for k8sedu, so it only installs uv, which downloads another.
+python3 -m pip install --target {ROOT}/uv uv
+export UV_PYTHON_INSTALL_DIR={ROOT}/interpreters  # not in root's home, which a sandbox hides
+{ROOT}/uv/bin/uv venv --no-project --managed-python --python {PYTHON} --seed {ROOT}/python
 {ROOT}/python/bin/python -m pip install -r {ROOT}/source/requirements.txt
 # The sandbox for a kernel that allows neither bubblewrap nor Landlock. npm downloads its Python.
 export {ENVIRONMENT}

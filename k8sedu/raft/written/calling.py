@@ -56,19 +56,15 @@ class CodeError(K8sEduError, ValueError):
 
 
 class _StepLimit(LineLimit):
-    """Counts the instructions in the student's own module, so an `import` in a function is free.
-    Lines are not enough: Python 3.11 reports none for `while True: pass`.
-    """
+    """Counts the lines in the student's own module, so an `import` in a function is free."""
 
     def __init__(self, function: Any) -> None:
         super().__init__(LINES_MAX, allows_debugger=False)
         self._student_globals = getattr(unwrap_function(function), "__globals__", None)
 
     def _watch(self, frame: FrameType, event: str, argument: Any) -> Any:
-        if event == "call":
-            if frame.f_globals is not self._student_globals:
-                return None
-            frame.f_trace_opcodes = True
+        if event == "call" and frame.f_globals is not self._student_globals:
+            return None
         return super()._watch(frame, event, argument)
 
 

@@ -563,11 +563,7 @@ def show_beside(widget: DOMWidget, page: str, **more: str) -> None:
 
 
 def view_of(widget: DOMWidget) -> dict[str, object]:
-    """Return the output that shows a widget in a notebook.
-
-    The widget's own `_repr_mimebundle_` is not used, because a row or column of ipywidgets 7, which
-    Google Colab has, does not have this method.
-    """
+    """Return the output that shows a widget in a notebook, without its description as text."""
     view = {"version_major": 2, "version_minor": 0, "model_id": widget.model_id}
     return {WIDGET: view, "text/plain": ""}
 

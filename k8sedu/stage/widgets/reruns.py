@@ -108,11 +108,8 @@ class CellWidgets:
 
 
 def _find_open_widgets() -> dict[str, Any]:
-    """Return ipywidgets' own table of widgets by id, which it has moved in version 8."""
-    module: Any = sys.modules["ipywidgets.widgets.widget"]
-    table: dict[str, Any] = (
-        module._instances if hasattr(module, "_instances") else module.Widget.widgets
-    )
+    """Return ipywidgets' own table of widgets by id."""
+    table: dict[str, Any] = sys.modules["ipywidgets.widgets.widget"]._instances
     return table
 
 

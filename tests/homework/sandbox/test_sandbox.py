@@ -336,7 +336,7 @@ def test_an_ordinary_user_can_use_it(kind: str) -> None:
     root = Path(k8sedu.__file__).parent.parent
     become = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups"]
     start = (
-        "import sys; sys.version_info < (3, 11) and sys.exit(3); sys.path.insert(0,"
+        "import sys; sys.version_info < (3, 14) and sys.exit(3); sys.path.insert(0,"
         f" {str(root)!r}); import k8sedu"
     )
     if (

@@ -296,18 +296,19 @@ def test_whatever_canvas_writes_is_read_back(
 
 # -- Gradescope, which runs a program instead of importing a table ---------------------------------
 
-PYTHON = """[ "$2" = venv ] || exit 0
-mkdir -p "$3/bin"
-printf '#!/bin/sh\\n[ "$2" = pip ] && exit\\nexec {} "$@"\\n' > "$3/bin/python"
-chmod +x "$3/bin/python"
+UV = """for environment; do :; done
+mkdir -p "$environment/bin"
+printf '#!/bin/sh\\n[ "$2" = pip ] && exit\\nexec {} "$@"\\n' > "$environment/bin/python"
+chmod +x "$environment/bin/python"
 """
 INSTALLERS = {
     "apt-get": 'echo "apt-get $*" >> installed\n',
     "npm": "exit 1\n",
-    "python3.14": PYTHON,
+    "python3": '[ "$*" = "-m pip install --target $5 uv" ] && mkdir -p "$5/bin" && cp "${0%/*}/uv" "$5/bin"',
+    "uv": UV,
 }
-"""Replacements for Ubuntu's package manager and for a new Python, so that tests download
-nothing.
+"""Replacements for Ubuntu's package manager, for its Python, which can only install uv, and for uv,
+so that tests download nothing.
 """
 
 

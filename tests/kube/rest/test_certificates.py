@@ -66,7 +66,7 @@ def issued(names: list[str]) -> str:
 @pytest.mark.parametrize("is_old", [True, False])
 def test_a_stored_kubeconfig_still_connects(tmp_path: Path, is_old: bool) -> None:
     """A client with the certificates of 0.3.0 and a new server accept each other. A new authority
-    also passes the strict checks of Python 3.13.
+    also passes Python's strict checks.
     """
     authority = Authority(Key(5)).certificate(**PERIOD)
     server = server_context(issued(["localhost"]), Key(6).pem, authority)

@@ -232,11 +232,10 @@ def test_both_languages_are_complete(built: Path) -> None:
     )
 
 
-def test_a_lesson_opens_in_colab_and_binder(built: Path) -> None:
+def test_a_lesson_opens_on_binder(built: Path) -> None:
     """Each lesson's page links to its own notebook, in its own language."""
     for page, notebook in (("01_one.html", "01_one.ipynb"), ("zh/01_one.html", "zh/01_one.ipynb")):
         text = (built / page).read_text(encoding="utf-8")
-        assert f'/github/example/k8sedu/blob/HEAD/notebooks/{notebook}"' in text
         assert f'/gh/example/k8sedu/HEAD?labpath=notebooks/{notebook}"' in text
 
 

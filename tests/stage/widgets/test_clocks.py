@@ -20,7 +20,7 @@ def test_two_films_have_different_titles() -> None:
 
 
 def test_a_row_is_shown_with_its_live_widget(capsys: pytest.CaptureFixture[str]) -> None:
-    """A notebook gets the row's widget, with ipywidgets 7 of Google Colab, too."""
+    """A notebook gets the row's widget."""
     row = together(raft.simulate(size=3, seed=7, duration_ms=600).play())
     row._ipython_display_()
     assert f"'model_id': '{row.model_id}'" in capsys.readouterr().out

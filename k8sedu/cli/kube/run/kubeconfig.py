@@ -87,7 +87,7 @@ def load_context(kubeconfig: Path | None, name: str) -> Context:
         ) from None
     api_client.user_agent = "k8sedu"
     if settings.verify_ssl and settings.host.startswith("https:"):
-        # The package has no setting for this, and from Python 3.13 on its own rules are stricter.
+        # The package has no setting for this, and its own rules are stricter than Go's.
         api_client.rest_client.pool_manager.connection_pool_kw["ssl_context"] = _build_tls_context(
             settings
         )

@@ -33,10 +33,7 @@ def find_loose_views(
         for number, value in new.items()
         if type(value) not in NESTING and not view_of(value)
     }
-    # Since pandas 3, a table that shares memory is copied before it changes.
-    pandas_version = getattr(sys.modules.get("pandas"), "__version__", "")
-    has_lazy_copies = not pandas_version.startswith(("1.", "2."))
-    if has_lazy_copies and not counts_lazy_copies:
+    if not counts_lazy_copies:  # pandas copies a table that shares memory before it changes
         loose = {number: value for number, value in loose.items() if not hasattr(value, "axes")}
     if not loose:
         return []

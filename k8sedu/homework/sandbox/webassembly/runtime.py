@@ -32,7 +32,7 @@ VARIABLE = "K8SEDU_PYODIDE"
 PACKAGES = (
     *("networkx", "tqdm", "typing_extensions", "IPython", "ipython_pygments_lexers", "decorator"),
     *("pygments", "prompt_toolkit", "wcwidth", "stack_data", "executing", "asttokens", "pure_eval"),
-    *("pexpect", "ptyprocess", "backcall", "pickleshare", "six"),
+    *("pexpect", "ptyprocess"),
 )
 """Packages in pure Python that are copied if they are installed: some that homework uses, and
 IPython with what it imports.
