@@ -12,7 +12,6 @@ dependencies:
   - dateparser>=1.4.3
   - filelock>=4.2
   - fonttools>=4.62.1
-  - ftfy>=6.3.1
   - ipython>=9.12
   - ipywidgets>=8.1.9
   - loky>=3.5.6,<4
@@ -22,7 +21,6 @@ dependencies:
   - numpy>=2.4.6
   - pandas>=3.0.2
   - pillow>=12.2
-  - platformdirs>=4.9.4
   - pyjwt>=2.15.1
   - pyyaml>=6.0.3
   - simpy>=4.1.2,<4.2

@@ -2,6 +2,7 @@
 
 import os
 import sys
+import warnings
 
 if __name__ == "__main__" and not sys.flags.safe_path:
     # Search the current folder last: a file random.py in it must not replace Python's random.
@@ -17,6 +18,8 @@ def run() -> None:
         from k8sedu.host import progress
     # Without lines in its log, a job that runs for minutes looks as if it hangs.
     progress.show("off" if os.environ.get("K8SEDU_PROGRESS") == "off" else "always")
+    # The user of a command has no line of Python that a warning could point to.
+    warnings.formatwarning = lambda message, *_, **__: f"Warning: {message}\n"
     main(prog_name="k8sedu")
 
 

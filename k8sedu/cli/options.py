@@ -262,7 +262,7 @@ def students_option[CommandT: Callable[..., Any]](
 
 def _use_encoding(context: click.Context, _: click.Parameter, name: str | None) -> None:
     if name is not None:
-        from k8sedu.text.code_pages import use_code_page
+        from k8sedu.homework.tables.named_encoding import use_code_page
 
         # The root context is closed even if a later option is invalid.
         context.find_root().with_resource(use_code_page(name))

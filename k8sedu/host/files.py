@@ -24,9 +24,9 @@ from k8sedu.text.decoding import (
     TextInputError,
     checked_lines,
     decode,
-    encoding_of,
     make_invalid_bytes_error,
     reject_non_text,
+    unicode_form_of,
 )
 from k8sedu.text.json_input import loads
 
@@ -60,7 +60,7 @@ def read_text(path: Path, *, most_bytes: int = MAX_FILE_BYTES) -> str:
     'leader'
 
     Raises:
-        TextInputError: the file is not text, uses a code page, or is larger than `most_bytes`.
+        TextInputError: the file is not text, or is larger than `most_bytes`.
         OSError: the file cannot be read.
     """
     name = "the standard input" if str(path) == "-" else str(path)
@@ -115,7 +115,8 @@ def _decompress_gzip(data: bytes, name: str, max_bytes: int) -> bytes:
 
 @contextmanager
 def text_lines(path: Path) -> Iterator[Iterator[str]]:
-    r"""Yield the lines of a text file of any size, with the encoding detected and gzip unpacked.
+    r"""Yield the lines of a text file of any size in Unicode, with gzip unpacked. Only its start is
+    known in advance, which is too little to find a code page.
 
     >>> import tempfile
     >>> path = Path(tempfile.mkdtemp()) / "a.txt"
@@ -134,7 +135,7 @@ def text_lines(path: Path) -> Iterator[Iterator[str]]:
         with path.open("rb") as raw, _wrap_if_gzip(raw) as data:
             start = data.peek(1 << 10)
             reject_non_text(start, path.name)
-            encoding = encoding_of(start)
+            encoding = unicode_form_of(start)
             with io.TextIOWrapper(data, encoding, errors="surrogateescape") as text:
                 yield checked_lines(_read_bounded_lines(text, path.name), path.name)
     except UnicodeDecodeError:

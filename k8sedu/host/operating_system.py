@@ -6,7 +6,7 @@
 | typed lines | on Windows, `select` accepts only sockets, and lines end with CR LF |
 | redirected output | on Windows, it uses a code page |
 | shell | `cmd.exe` does not know single quotes |
-| files | Windows cannot flush a folder, has other locks, and does not replace an open file |
+| files | Windows cannot flush a folder, and does not replace an open file |
 | ports | on Windows, `SO_REUSEADDR` lets a second server listen on a port that is in use |
 | processes | Windows has no process groups, and conda's Python has no `os.memfd_create` |
 
@@ -31,7 +31,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from importlib import import_module
 from pathlib import Path
 from typing import IO, TYPE_CHECKING, Any, BinaryIO
@@ -288,7 +288,9 @@ def _is_file(stream: IO[str]) -> bool:
 
 
 def data_folder(environment: Mapping[str, str]) -> Path:
-    """Return the folder in which applications store a user's data."""
+    """Return the folder in which applications store a user's data. Unlike platformdirs, a Mac
+    ignores `XDG_DATA_HOME`, or the user's existing files would no longer be found.
+    """
     if is_windows():
         return Path(environment.get("LOCALAPPDATA") or Path.home())
     if sys.platform == "darwin":
@@ -347,19 +349,24 @@ def sync_folder(folder: Path) -> None:
         os.close(descriptor)
 
 
-def try_lock(file: IO[bytes]) -> bool:
-    """Lock a file until it is closed or the process ends. Return False if it is already locked.
-    A file system without locks gives no protection.
+def lock_file(path: Path) -> ExitStack:
+    """Lock a file until the result is closed or the process ends. A file system without locks
+    gives no protection.
+
+    Raises:
+        TimeoutError: the file is already locked.
     """
+    from filelock import FileLock
+
+    held = ExitStack()
+    # Without `preserve_lock_file`, a marker would stand in for a lock, and outlive a crash.
+    lock = FileLock(path, 0, OWNER_ONLY_FILE, thread_local=False, preserve_lock_file=True)
     try:
-        if fcntl := _import_if_available("fcntl"):
-            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        elif msvcrt := _import_if_available("msvcrt"):
-            file.seek(0)  # Windows locks the bytes at the current position, even in an empty file
-            msvcrt.locking(file.fileno(), msvcrt.LK_NBLCK, 1)
+        held.enter_context(lock)
     except OSError as error:
-        return error.errno in _UNSUPPORTED
-    return True
+        if error.errno not in _UNSUPPORTED:
+            raise
+    return held
 
 
 def replace_file(source: Path, target: Path) -> None:
@@ -439,9 +446,7 @@ def can_fork() -> bool:
 
 def usable_cpus() -> int:
     """Return the number of CPUs that this process may use."""
-    if hasattr(os, "sched_getaffinity"):
-        return len(os.sched_getaffinity(0))
-    return os.cpu_count() or 1
+    return os.process_cpu_count() or 1
 
 
 def wait_for(process: subprocess.Popen[bytes], timeout_s: float = float("inf")) -> int | None:

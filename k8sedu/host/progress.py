@@ -4,7 +4,7 @@ Long work runs inside `task` or `counting`. A thread reads how far the work has 
 line, so the work itself pays nothing, and the line also moves while one step takes long. The thread
 only reads; a run is the same with and without it.
 
-    Simulating raft: 42% (252/600 s), 5 s elapsed, about 7 s left
+    Simulating raft: 42% (252/600 s), 00:05 elapsed, about 00:07 left
 
 A terminal and a notebook get one line that is redrawn, and removed at the end. If standard error is
 a file or a pipe, a program gets no output that it did not ask for; the command line asks for an
@@ -20,6 +20,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from functools import cached_property, partial
 from typing import Any, Literal, Protocol
 
 from k8sedu.host.running_notebook import find_shell, is_in_kernel
@@ -34,10 +35,13 @@ REDRAW_S = 0.25
 LOG_EVERY_S = 20.0
 """Time between two lines in a file or a pipe."""
 
-MEASURED = Words("{what}: {share:.0%} ({count}), {time}", "{what}：{share:.0%}（{count}），{time}")
-UNMEASURED = Words("{what}: {time}", "{what}：{time}")
-ELAPSED = Words("{} elapsed", "已用 {}")
-ELAPSED_AND_LEFT = Words("{} elapsed, about {} left", "已用 {}，大约还需 {}")
+MEASURED = Words(
+    "{desc}: {percentage:.0f}% ({unit}), {elapsed} elapsed",
+    "{desc}：{percentage:.0f}%（{unit}），已用 {elapsed}",
+)
+UNMEASURED = Words("{desc}: {elapsed} elapsed", "{desc}：已用 {elapsed}")
+ESTIMATE = Words(", about {remaining} left", "，大约还需 {remaining}")
+"""These three are formats of tqdm."""
 
 _mode: Mode = "interactive"
 
@@ -54,8 +58,8 @@ def show(mode: Mode) -> None:
 class Task:
     """Work in progress. Without a `total`, only its name and the time are shown.
 
-    >>> Task("Simulating raft", 600, "s", lambda: 250).line(elapsed_s=5, left_s=7)
-    'Simulating raft: 42% (250/600 s), 5 s elapsed, about 7 s left'
+    >>> Task("Simulating raft", 600, "s", lambda: 250).line(elapsed_s=5, rate=50)
+    'Simulating raft: 42% (250/600 s), 00:05 elapsed, about 00:07 left'
     """
 
     what: str
@@ -65,20 +69,18 @@ class Task:
     """Returns the completed part of `total`, by default 0.0. Another thread calls this function."""
     is_hidden: bool = False
 
-    def line(self, *, elapsed_s: float, left_s: float | None = None) -> str:
-        """Return the line that describes this task."""
-        times = [
-            _format_duration(seconds) for seconds in (elapsed_s, left_s) if seconds is not None
-        ]
-        timing = (ELAPSED if left_s is None else ELAPSED_AND_LEFT).in_().format(*times)
-        if not self.total:
-            return UNMEASURED.in_().format(what=self.what, time=timing)
+    def line(self, *, elapsed_s: float, rate: float = 0) -> str:
+        """Return the line that describes this task. `rate` is its progress per second, if known."""
+        from tqdm import tqdm
+
+        form = (MEASURED if self.total else UNMEASURED).in_() + (ESTIMATE.in_() if rate else "")
         done = min(self.done(), self.total)
         has_fractions = isinstance(done + self.total, float)
         digits = 1 if self.total < 10 and has_fractions else 0
         count = f"{done:,.{digits}f}/{self.total:,.{digits}f} {self.unit}"
-        share = done / self.total
-        return MEASURED.in_().format(what=self.what, share=share, count=count, time=timing)
+        return tqdm.format_meter(
+            done, self.total, elapsed_s, prefix=self.what, unit=count, rate=rate, bar_format=form
+        )
 
 
 _tasks: list[Task] = []
@@ -149,12 +151,6 @@ def collect_with_progress[ItemT](
     return results
 
 
-def _format_duration(seconds: float) -> str:
-    if seconds < 100:
-        return f"{seconds:.0f} s"
-    return f"{seconds / 60:.0f} min" if seconds < 6_000 else f"{seconds / 3_600:.0f} h"
-
-
 # -- drawing ---------------------------------------------------------------------------------------
 
 
@@ -182,8 +178,8 @@ class _Painter:
         thread = threading.Thread(
             target=self._redraw_until_ended, name="k8sedu progress", daemon=True
         )
-        if self.is_immediate:
-            self._draw_line(self._describe_progress())
+        if self.is_immediate and (describe := self._look_at_progress()):
+            self._draw_line(describe())
         with suppress(RuntimeError):  # a sandbox may allow no threads
             thread.start()
         try:
@@ -198,9 +194,9 @@ class _Painter:
     def _redraw_until_ended(self) -> None:
         due_s = self.begun_s + (self.screen.every_s if self.is_immediate else AFTER_S)
         while not self.ended.wait(REDRAW_S):
-            line = self._describe_progress()
-            if line and time.monotonic() >= due_s and not _has_other_bar():
-                self._draw_line(line)
+            describe = self._look_at_progress()
+            if describe and time.monotonic() >= due_s and not _has_other_bar():
+                self._draw_line(describe())
                 due_s = time.monotonic() + self.screen.every_s
 
     def _draw_line(self, line: str) -> None:
@@ -208,11 +204,13 @@ class _Painter:
         with suppress(OSError, ValueError):  # a closed stream must not end the work
             self.screen.draw(escape_controls(line))
 
-    def _describe_progress(self) -> str:
-        """Describe the outermost task that knows its total, or else the innermost task."""
+    def _look_at_progress(self) -> Callable[[], str] | None:
+        """Return a function that describes the outermost task that knows its total, or else the
+        innermost task. Short work never calls it, and so does not load tqdm.
+        """
         tasks = _tasks[:]
         if not tasks or any(work.is_hidden for work in tasks):
-            return ""
+            return None
         work = next((work for work in tasks if work.total), tasks[-1])
         now_s = time.monotonic()
         done = work.done()
@@ -220,10 +218,8 @@ class _Painter:
             self.first_look = (work, now_s, done)
         # what was complete at the first look may have come from a cache, so it sets no pace
         _, first_s, first_done = self.first_look
-        remaining_s = None
-        if first_done < done < work.total:
-            remaining_s = max(1, (work.total - done) * (now_s - first_s) / (done - first_done))
-        return work.line(elapsed_s=now_s - self.begun_s, left_s=remaining_s)
+        rate = (done - first_done) / (now_s - first_s) if first_done < done < work.total else 0
+        return partial(work.line, elapsed_s=now_s - self.begun_s, rate=rate)
 
 
 def _has_other_bar() -> bool:
@@ -240,7 +236,9 @@ def _choose_screen(*, is_wanted: bool) -> _Screen | None:
         return None
     if "ipykernel" in sys.modules and is_in_kernel():
         return _Notebook(find_shell())
-    if sys.platform != "emscripten" and sys.stderr.isatty():
+    if sys.platform == "emscripten":  # it has no thread that could draw, and a page has no tqdm
+        return None
+    if sys.stderr.isatty():
         return _Terminal()
     return _Log() if is_wanted or _mode == "always" else None
 
@@ -248,18 +246,19 @@ def _choose_screen(*, is_wanted: bool) -> _Screen | None:
 class _Terminal:
     every_s = 0.0
 
-    def __init__(self) -> None:
-        self.width = 0
+    @cached_property
+    def overwrite(self) -> Callable[[str], None]:
+        from tqdm import tqdm
+
+        return tqdm.status_printer(sys.stderr)
 
     def draw(self, line: str) -> None:
-        # a line that wraps cannot be redrawn, and a Chinese character takes two columns
-        columns = _count_terminal_columns() - 1
-        while _measure_width(line) > columns > 0:
-            line = line[:-1]
-        # spaces, not an escape code, which an older Windows console would print
-        sys.stderr.write(f"\r{' ' * self.width}\r{line}")
-        sys.stderr.flush()
-        self.width = _measure_width(line)
+        from tqdm.utils import disp_trim
+
+        # a line that wraps cannot be redrawn
+        self.overwrite(disp_trim(line, _count_terminal_columns() - 1))
+        if not line:
+            sys.stderr.write("\r")
 
 
 def _count_terminal_columns() -> int:
@@ -267,10 +266,6 @@ def _count_terminal_columns() -> int:
         return os.get_terminal_size(sys.stderr.fileno()).columns or 80
     except OSError:
         return 80
-
-
-def _measure_width(line: str) -> int:
-    return sum(1 if letter.isascii() else 2 for letter in line)
 
 
 class _Log:

@@ -1,28 +1,50 @@
-"""Convert the bytes of a file to text after detecting its encoding.
+"""Convert the bytes of a file to text.
 
-PowerShell writes UTF-16, Notepad adds a byte-order mark to UTF-8, and an old spreadsheet uses the
-code page of its country. The encoding is detected from the byte-order mark, or from the zero bytes
-between Latin letters in UTF-16. A code page cannot be detected, because the same bytes are
-different letters in each. So such a file is rejected, with the line of the first unreadable byte; a
-wrong guess would silently change names.
+PowerShell writes UTF-16, Notepad adds a byte-order mark to UTF-8, and Excel uses the code page of
+its country. Valid UTF-8 is read as such, and chardet finds the encoding of everything else. The
+same bytes are different letters in each code page, so a code page is a guess, and the user is told.
 
-Source: the Unicode Standard, section 23.8 (byte-order mark).
-Left out: guessing a code page from letter frequencies.
+Source: https://chardet.readthedocs.io.
 """
 
 import codecs
 import re
+import warnings
 from collections.abc import Iterable, Iterator
+from unicodedata import normalize
 
 from k8sedu.errors import K8sEduError
 
-_BYTE_ORDER_MARKS = (
-    (codecs.BOM_UTF8, "utf-8-sig"),
-    (codecs.BOM_UTF32_LE, "utf-32"),  # before UTF-16, because it starts with the same bytes
-    (codecs.BOM_UTF32_BE, "utf-32"),
-    (codecs.BOM_UTF16_LE, "utf-16"),
-    (codecs.BOM_UTF16_BE, "utf-16"),
+UNICODE = ("utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32")
+CODE_PAGES = {
+    "cp1250": "Windows-1250",
+    "cp1251": "Cyrillic (Windows-1251)",
+    "cp1252": "Windows-1252",
+    "cp1253": "Greek (Windows-1253)",
+    "cp1254": "Turkish (Windows-1254)",
+    "cp1255": "Hebrew (Windows-1255)",
+    "cp1256": "Arabic (Windows-1256)",
+    "cp1257": "Baltic (Windows-1257)",
+    "cp1258": "Vietnamese (Windows-1258)",
+    "cp874": "Thai (Windows-874)",
+    "cp932": "Japanese (Shift JIS)",
+    "cp949": "Korean (Windows-949)",
+    "gb18030": "Chinese (GBK)",
+    "big5hkscs": "Chinese (Big5)",
+    "mac-roman": "Mac OS Roman",
+    "cp850": "DOS (850)",
+}
+"""The code pages in which spreadsheets and editors save → a name that the user understands. With
+more candidates, chardet misreads more short files.
+"""
+LONGEST_EXAMPLE = 40
+_PARTLY_UTF8 = re.compile(
+    rb"\A\xef\xbb\xbf|[A-Za-z][\xc3-\xc5][\x80-\xbf][A-Za-z]"
+    rb"|(?<![\x80-\xff])(?:(?:[\xe0-\xef][\x80-\xbf]{2}){3}|(?:[\xce-\xd1\xd7-\xd9][\x80-\xbf]){5})"
 )
+"""Matches UTF-8's byte-order mark, its letter within a Latin word, or its word of another script.
+Any code page would garble these parts of a damaged or joined file.
+"""
 _NON_TEXT_SIGNATURES = (
     (b"\x1f\x8b", "compressed with gzip; decompress it first"),
     (b"PK\x03\x04", "a workbook or a ZIP archive; save the sheet as “CSV UTF-8”, or unpack it"),
@@ -48,30 +70,42 @@ class TextInputError(K8sEduError, ValueError):
     """Raised for a file that is not text or has an unknown encoding."""
 
 
-def encoding_of(start: bytes) -> str:
-    r"""Return the encoding detected from the start of a file; by default, UTF-8.
+class GuessedEncodingWarning(UserWarning):
+    """A file is not in Unicode, so some of its letters may have been misread."""
 
-    >>> (
-    ...     encoding_of("kind: Pod".encode("utf-16")),
-    ...     encoding_of("kind: Pod".encode("utf-16-be")),
-    ...     encoding_of(b"kind: Pod"),
-    ... )
-    ('utf-16', 'utf-16-be', 'utf-8')
+
+def encoding_of(data: bytes, code_pages: Iterable[str] = CODE_PAGES) -> str:
+    """Return the encoding of a text: one of `UNICODE` or of the `code_pages`. If none fits, return
+    UTF-8, so that decoding fails at the first byte that is wrong there.
+
+    >>> [encoding_of("# 领导者".encode(name)) for name in ("utf-8", "utf-16", "gbk")]
+    ['utf-8', 'utf-16', 'gb18030']
     """
-    for mark, encoding in _BYTE_ORDER_MARKS:
-        if start.startswith(mark):
-            return encoding
-    # In UTF-16, each ASCII letter has a zero byte: first in big-endian, second in little-endian.
-    head = start[:200]
-    even_zeros = head[0::2].count(0)
-    odd_zeros = head[1::2].count(0)
-    if (
-        len(head) > 3
-        and max(even_zeros, odd_zeros) > len(head) // 5
-        and min(even_zeros, odd_zeros) == 0
-    ):
-        return "utf-16-be" if even_zeros else "utf-16-le"
-    return "utf-8"
+    # UTF-16 with Latin letters is valid UTF-8, too, but has null bytes.
+    if b"\0" not in data and is_utf8(data):
+        return "utf-8"
+    import chardet
+
+    guess = chardet.detect(
+        data, max_bytes=len(data), include_encodings=(*UNICODE, *code_pages), compat_names=False
+    )
+    encoding = guess["encoding"] or "utf-8"
+    return "utf-8" if encoding not in UNICODE and _PARTLY_UTF8.search(data) else encoding
+
+
+def unicode_form_of(data: bytes) -> str:
+    """Return the encoding of a text that has to be in Unicode; by default, UTF-8."""
+    encoding = encoding_of(data)
+    return encoding if encoding in UNICODE else "utf-8"
+
+
+def is_utf8(data: bytes) -> bool:
+    """Return whether bytes are valid UTF-8."""
+    try:
+        data.decode()
+    except UnicodeDecodeError:
+        return False
+    return True
 
 
 def reject_non_text(start: bytes, name: str) -> None:
@@ -93,30 +127,71 @@ def reject_non_text(start: bytes, name: str) -> None:
 
 
 def decode(data: bytes, name: str) -> str:
-    r"""Return the text of a file with `\n` line ends. `name` is its name in error messages.
+    r"""Return the text of a file with `\n` line ends, and warn if its encoding is a guess. `name`
+    is the file's name in messages.
 
     >>> decode(b"\xef\xbb\xbfkind: Pod\r\n", "pod.yaml")
     'kind: Pod\n'
-    >>> decode("kind: Pod\n# 网页\n".encode("gbk"), "pod.yaml")
-    Traceback (most recent call last):
-    TextInputError: pod.yaml, line 2: the text is not in UTF-8 (byte 0xCD); save
-    the file as UTF-8
 
     Raises:
-        TextInputError: the file is not text, or uses a code page.
+        TextInputError: the file is not text, or no encoding fits.
     """
     reject_non_text(data, name)
     encoding = encoding_of(data)
+    text = decode_as(data, encoding, name)
+    if encoding not in UNICODE:
+        sentence = f"{describe_guess(text, encoding, name)}; if they look wrong, save it as UTF-8"
+        warnings.warn(sentence, GuessedEncodingWarning, stacklevel=1)
+    return text
+
+
+def decode_unicode(data: bytes, name: str) -> str:
+    """Return the text of a file in which no letter may be a guess, such as a student's answers.
+
+    Raises:
+        TextInputError: the file is not text in Unicode.
+    """
+    reject_non_text(data, name)
+    return decode_as(data, unicode_form_of(data), name)
+
+
+def decode_as(data: bytes, encoding: str, name: str) -> str:
+    r"""Return the text of a file in a known encoding, with `\n` line ends.
+
+    Raises:
+        TextInputError: the file is not text in this encoding.
+    """
     try:
         text = data.decode(encoding)
     except UnicodeDecodeError as error:
-        if encoding not in {"utf-8", "utf-8-sig"}:
+        if encoding.startswith(("utf-16", "utf-32")):
             raise make_invalid_bytes_error(name, encoding) from None
         line = len(re.findall(rb"\r\n|\r|\n", error.object[: error.start])) + 1
-        raise make_not_utf8_error(name, line, error.object[error.start]) from None
+        raise make_wrong_byte_error(name, line, error.object[error.start], encoding) from None
     if "\0" in text:
         raise TextInputError(f"{name} is not text: it contains null bytes")
+    if encoding == "cp1258":  # it writes Vietnamese tones as separate characters
+        text = normalize("NFC", text)
     return plain_lines(text.removeprefix("\ufeff"))
+
+
+def describe_guess(text: str, code_page: str, name: str) -> str:
+    r"""Return the words by which a user can see whether a file was read in the right code page.
+
+    >>> describe_guess("Schüler\nJörg\n", "cp1252", "a.csv")
+    "a.csv is not in UTF-8 and was read as Windows-1252, with words such as 'Jörg'"
+    """
+    reading = f"was read as {CODE_PAGES.get(code_page, code_page)}"
+    return f"{name} is not in UTF-8 and {reading}, with words such as {_find_example(text)!r}"
+
+
+def _find_example(text: str) -> str:
+    """Return a cell or a line with letters beyond ASCII. A name says more than a table's header,
+    so the first line comes last.
+    """
+    header, _, rows = text.partition("\n")
+    cells = re.finditer(r'[^\x00-\x1f,;"]+', f"{rows}\n{header}")
+    return next((cell[0].strip() for cell in cells if not cell[0].isascii()), "")[:LONGEST_EXAMPLE]
 
 
 def checked_lines(lines: Iterable[str], name: str) -> Iterator[str]:
@@ -136,7 +211,7 @@ def checked_lines(lines: Iterable[str], name: str) -> Iterator[str]:
     """
     for number, line in enumerate(lines, 1):
         if not line.isascii() and (match := _UNDECODED_BYTE.search(line)):
-            raise make_not_utf8_error(name, number, ord(match[0]) - 0xDC00)
+            raise make_wrong_byte_error(name, number, ord(match[0]) - 0xDC00)
         if "\0" in line:
             raise TextInputError(
                 f"{name}, line {number}: this is not text, because it contains null bytes"
@@ -144,10 +219,14 @@ def checked_lines(lines: Iterable[str], name: str) -> Iterator[str]:
         yield _COLOR_CODES.sub("", line) if "\x1b" in line else line
 
 
-def make_not_utf8_error(name: str, line: int, byte: int) -> TextInputError:
-    """Return the error for a byte that is not valid UTF-8."""
+def make_wrong_byte_error(
+    name: str, line: int, byte: int, encoding: str = "utf-8"
+) -> TextInputError:
+    """Return the error for a byte that is not valid in an encoding."""
+    expected = "UTF-8" if encoding in UNICODE else CODE_PAGES.get(encoding, encoding)
     return TextInputError(
-        f"{name}, line {line}: the text is not in UTF-8 (byte 0x{byte:02X}); save the file as UTF-8"
+        f"{name}, line {line}: the text is not in {expected} (byte 0x{byte:02X}); save the file as"
+        " UTF-8"
     )
 
 

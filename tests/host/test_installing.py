@@ -73,7 +73,7 @@ def test_a_package_goes_into_this_environment(
 ) -> None:
     """The command works even if the environment is not activated, or has no pip."""
     pretend(monkeypatch, tmp_path, system, tool)
-    assert install_hint_for_extra("controller") == f'{advice} "greenlet>=3" "kubernetes>=31"'
+    assert install_hint_for_extra("controller") == f'{advice} "greenlet>=3.5.6" "kubernetes>=35"'
 
 
 def test_conda_installs_what_conda_forge_has(
@@ -83,11 +83,11 @@ def test_conda_installs_what_conda_forge_has(
     pretend(monkeypatch, tmp_path, "debian", "conda")
     assert install_hint_for_extra("controller").startswith("mamba install -p ")
     assert install_hint_for_extra("controller").endswith(
-        ' conda-forge "greenlet>=3" "python-kubernetes>=31"'
+        ' conda-forge "greenlet>=3.5.6" "python-kubernetes>=35"'
     )
     assert install_hint_for_program("kubectl").endswith(" -c conda-forge kubernetes-client")
     assert re.search(
-        r' -m pip install .* "sphinx-revealjs>=3.1,<4"$', install_hint_for_extra("slides")
+        r' -m pip install .* "sphinx-revealjs>=3.2.1,<4"$', install_hint_for_extra("slides")
     )
     assert install_hint_for_program("bwrap") == "sudo apt-get install bubblewrap"
 

@@ -168,10 +168,9 @@ def test_only_a_real_failure_to_flush_is_an_error(
 
 def test_a_lock_lasts_until_its_file_is_closed(tmp_path: Path) -> None:
     """A second lock fails, even in the same process."""
-    with system.open_private(tmp_path / "lock", append=True) as second:
-        with system.open_private(tmp_path / "lock", append=True) as first:
-            assert (system.try_lock(first), system.try_lock(second)) == (True, False)
-        assert system.try_lock(second)
+    with system.lock_file(tmp_path / "lock"), pytest.raises(TimeoutError):
+        system.lock_file(tmp_path / "lock")
+    system.lock_file(tmp_path / "lock").close()
 
 
 @POSIX
@@ -180,8 +179,8 @@ def test_a_drive_without_locks_is_not_in_use(
 ) -> None:
     """A server starts on a network drive that has no locks."""
     monkeypatch.setattr("fcntl.flock", failing(errno.ENOLCK))
-    with system.open_private(tmp_path / "lock") as file:
-        assert system.try_lock(file)
+    with system.lock_file(tmp_path / "lock"), system.lock_file(tmp_path / "lock"):
+        assert (tmp_path / "lock").exists()
 
 
 @pytest.mark.parametrize(("refusals", "content"), [(2, b"new"), (99, b"old")])

@@ -46,7 +46,6 @@ def stderr(monkeypatch: pytest.MonkeyPatch) -> Callable[..., Stream]:
     monkeypatch.setattr(progress, "AFTER_S", 0)
     monkeypatch.setattr(progress, "REDRAW_S", 0.001)
     monkeypatch.delitem(sys.modules, "ipykernel", raising=False)
-    monkeypatch.delitem(sys.modules, "tqdm", raising=False)
     return replace
 
 
@@ -182,7 +181,7 @@ def test_a_long_command_reports_to_a_pipe(tmp_path: Path) -> None:
             line = next((line for line in command.stderr if "Simulating" in line), "")
         finally:
             command.kill()
-    assert re.match(r"Simulating borg: \d+% \([\d,]+/86,400 s\), \d+ \w+ elapsed", line)
+    assert re.match(r"Simulating borg: \d+% \([\d,]+/86,400 s\), \d\d:\d\d elapsed", line)
 
 
 @pytest.mark.parametrize("system", [raft, etcd, mesos, kube, proxy])
@@ -194,4 +193,4 @@ def test_a_film_counts_its_steps(system: Any, monkeypatch: pytest.MonkeyPatch) -
     total = len(trace.play().document["frames"])
     lines = {work.line(elapsed_s=1) for work in tasks}
     for phase in ("Drawing", "Encoding"):
-        assert f"{phase} the animation: 100% ({total}/{total} steps), 1 s elapsed" in lines
+        assert f"{phase} the animation: 100% ({total}/{total} steps), 00:01 elapsed" in lines

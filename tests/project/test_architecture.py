@@ -69,6 +69,7 @@ def import_names(requirements: list[str]) -> set[str]:
     called = {
         "python-pptx": "pptx",
         "pillow": "PIL",
+        "pyjwt": "jwt",
         "pyyaml": "yaml",
         "grpcio": "grpc",
         "cel-python": "celpy",

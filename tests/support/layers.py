@@ -56,13 +56,16 @@ PARSERS = {
     "k8sedu.kube.apiserver.cel.syntax": "celpy",
     "k8sedu.kube.validation.patterns": "re2",
     "k8sedu.kube.rest.certificates": "cryptography",
-    "k8sedu.text.code_pages": "chardet",
+    "k8sedu.kube.scheduler.explain.text": "wcwidth",
+    "k8sedu.text.decoding": "chardet",
+    "k8sedu.host.operating_system": "filelock",
+    "k8sedu.host.progress": "tqdm",
     "k8sedu.trace.data_frame": "pandas",
     "k8sedu.stage.export.presentation": "pptx",
     "k8sedu.stage.export.template": "pptx",
     "k8sedu.kube.sim.custom.routine": "greenlet",
 }
-"""Files that read a format, speak a protocol or switch stacks, which no lesson is about, each with
+"""Files that read a format, speak a protocol or do other work that no lesson is about, each with
 the package that it loads on first use.
 """
 
@@ -209,7 +212,8 @@ def _allowed(module: Module, declared: set[str]) -> set[str]:
     columns = {"numpy"} if module.name.startswith(COLUMNS) and here in {"core", "sim"} else set()
     parser = {PARSERS[module.name]} if module.name in PARSERS else set()
     workers = {"cloudpickle", "loky"} if module.name == "k8sedu.host.processes" else set()
-    return (declared if here == "top" else PACKAGES[here]) | columns | parser | workers
+    tokens = {"jwt"} if module.name == "k8sedu.kube.rest.certificates" else set()
+    return (declared if here == "top" else PACKAGES[here]) | columns | parser | workers | tokens
 
 
 def unused_packages(modules: Mapping[str, Module], *, declared: set[str]) -> list[str]:

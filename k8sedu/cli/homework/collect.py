@@ -52,7 +52,7 @@ def command(
     from k8sedu.homework.reports.collect import collect
     from k8sedu.homework.submissions.class_list import ClassList, read_class
     from k8sedu.homework.submissions.times import zone_of
-    from k8sedu.text.code_pages import NAMED_PAGE
+    from k8sedu.homework.tables.named_encoding import NAMED_PAGE
 
     class_list = read_class(students) if students else ClassList(())
     for guess in class_list.notes:

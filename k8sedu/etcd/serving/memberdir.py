@@ -16,9 +16,8 @@ contain the state itself, so they are larger.
 """
 
 import os
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from pathlib import Path
-from typing import IO
 
 from k8sedu.etcd.disk.release_file import write_release
 from k8sedu.etcd.disk.snapshot import (
@@ -43,12 +42,12 @@ from k8sedu.etcd.inspection.identity import LOG_OWNER, LogOwner
 from k8sedu.etcd.inspection.reconstruction import MemberError
 from k8sedu.etcd.wire.protobuf import ProtobufError, decode, encode
 from k8sedu.host.operating_system import (
+    lock_file,
     make_private_folder,
     open_private,
     replace_file,
     restrict_to_owner,
     sync_folder,
-    try_lock,
     try_remove,
 )
 from k8sedu.raft.algorithm.messages import Snapshot
@@ -88,7 +87,7 @@ class MemberFolder:
         self.wal_folder = folder / "member" / "wal"
         self.snap_folder = folder / "member" / "snap"
         self.log: WalFolder | None = None
-        self._lock: IO[bytes] | None = None
+        self._lock: ExitStack | None = None
 
     def load(self) -> Storage:
         """Load the data from the folder; in an empty folder, create the data of a new member.
@@ -234,10 +233,9 @@ class MemberFolder:
 
     def _take_lock(self) -> None:
         """Lock the folder, since two processes would corrupt the log."""
-        lock = open_private(self.folder / "member" / "lock", append=True)
-        if not try_lock(lock):
-            lock.close()
+        try:
+            self._lock = lock_file(self.folder / "member" / "lock")
+        except TimeoutError:
             raise MemberError(
                 f"{self.folder}: another process is using this data; choose a different folder."
-            )
-        self._lock = lock
+            ) from None

@@ -19,7 +19,7 @@ from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.exported import is_script, parse_exported_script
-from k8sedu.text.decoding import TextInputError, decode, encoding_of
+from k8sedu.text.decoding import TextInputError, decode_unicode
 
 UNPACKED_MAX = 10_000_000
 CONFLICT = re.compile(
@@ -39,10 +39,11 @@ def recover_json(content: bytes, name: str) -> Any:
     """
     if content.startswith(b"\x1f\x8b"):  # gzip's magic number
         content = _decompress_gzip(content, name)
-    if encoding_of(content) == "utf-8":
-        content = content.rstrip(b"\0 \r\n")  # after a power failure, a file can end in zeros
+    stripped = content.rstrip(b"\0 \r\n")  # after a power failure, a file can end in zeros
+    if b"\0" not in stripped:  # in UTF-16, they are part of the letters
+        content = stripped
     try:
-        text = decode(content, name)
+        text = decode_unicode(content, name)
     except TextInputError as error:
         raise UnreadableError(f"{error}, expected a notebook saved by Jupyter") from None
     if is_script(text):

@@ -11,7 +11,6 @@ Every day that has begun costs the same number of points. Submissions within the
 not late.
 """
 
-import re
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta, tzinfo
 from math import ceil
@@ -124,10 +123,7 @@ def read_date(text: str, zone: tzinfo | None = UTC) -> datetime:
     """
     try:
         iso_text = to_iso_date(text).strip()
-        if re.search(r"[ T]24:00(?::00)?(?![:\d])", iso_text):  # the end of that day
-            date = datetime.fromisoformat(iso_text.replace("24:00", "00:00")) + timedelta(days=1)
-        else:
-            date = datetime.fromisoformat(iso_text)
+        date = datetime.fromisoformat(iso_text)
     except ValueError:
         parsed = read_written(text, zone)
         if parsed is None:

@@ -16,7 +16,7 @@ from k8sedu.homework.record.facts import Total
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.tables.written_tables import escape_formula
 from k8sedu.outputs.kinds import PAGE, Kind, form, member, members
-from k8sedu.text.decoding import decode
+from k8sedu.text.decoding import decode_unicode
 
 SCORES = re.compile(r"[\w-]+: -?[\d.]+/[\d.]+")
 """Matches the start of the comment that an export gives each student."""
@@ -132,7 +132,7 @@ def make_export_kind(rows: Sequence[Sequence[str]], store: Store) -> Kind:
 
 def _read_rows(data: bytes) -> list[list[str]]:
     try:
-        text = decode(data, "the table")
+        text = decode_unicode(data, "the table")
         separator = "\t" if "\t" in text.partition("\n")[0] else ","
         return list(csv.reader(io.StringIO(text), delimiter=separator))
     except K8sEduError, csv.Error:

@@ -21,8 +21,9 @@ from pathlib import Path, PurePosixPath
 from unicodedata import normalize
 
 from k8sedu.errors import K8sEduError
+from k8sedu.homework.tables.named_encoding import NAMED_PAGE
 from k8sedu.language import plural
-from k8sedu.text.code_pages import NAMED_PAGE, NoDetectorError, code_pages
+from k8sedu.text.decoding import CODE_PAGES, encoding_of, is_utf8
 
 BYTES_MAX = 4 << 30
 FILES_MAX = 50_000
@@ -35,10 +36,6 @@ DEPTH = 3
 _UTF8 = 0x800
 _ENCRYPTED = 1
 TARS = (".tar", ".tar.gz", ".tgz", ".tar.xz", ".tar.bz2")
-_WINDOWS_CODE_PAGES = ("cp850", "cp1252", "cp1250")
-"""Windows code pages in which file names may be encoded. In Western Europe, Windows still uses the
-DOS code page for archives.
-"""
 
 
 class ArchiveError(K8sEduError, ValueError):
@@ -103,8 +100,6 @@ def _extract_files(archive: Path, folder: Path, max_bytes: int) -> None:
                 path = _find_unused_path(folder.joinpath(*map(_shorten_name, parts)))
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_bytes(content)
-    except NoDetectorError:
-        raise NoDetectorError.about(f"a file name in {archive.name}") from None
     except (
         zipfile.BadZipFile,
         tarfile.TarError,
@@ -124,8 +119,8 @@ def _read_zip(archive: Path, max_bytes: int) -> Iterator[tuple[str, bytes]]:
     with zipfile.ZipFile(archive) as zip_file:
         files = [info for info in zip_file.infolist() if not info.is_dir()]
         _check_size(archive, len(files), sum(info.file_size for info in files), max_bytes)
-        for info in files:
-            yield _decode_name(info), zip_file.read(info)
+        for name, info in zip(_decode_names(files), files, strict=True):
+            yield normalize("NFC", name).replace("\\", "/"), zip_file.read(info)
 
 
 def _read_tar(archive: Path, max_bytes: int) -> Iterator[tuple[str, bytes]]:
@@ -172,20 +167,16 @@ def _find_unused_path(path: Path) -> Path:
     return path if not path.exists() else next(name for name in names if not name.exists())
 
 
-def _decode_name(info: zipfile.ZipInfo) -> str:
-    """Return the original file name. Names without the UTF-8 flag may still be in UTF-8, or in a
-    code page.
+def _decode_names(files: list[zipfile.ZipInfo]) -> list[str]:
+    """Return the original file names. Those without the UTF-8 flag may still be in UTF-8. The
+    others share a code page, which is easier to find from all of them.
     """
-    name = info.filename
-    if not info.flag_bits & _UTF8 and not name.isascii():
-        data = name.encode("cp437", "replace")  # undo the decoding that `zipfile` assumes
-        try:
-            name = data.decode()
-        except UnicodeDecodeError:
-            likely_pages = (
-                (NAMED_PAGE.get(), *_WINDOWS_CODE_PAGES)
-                if NAMED_PAGE.get()
-                else _WINDOWS_CODE_PAGES
-            )
-            name = data.decode(next(iter(code_pages(data, likely_pages)), "cp437"))
-    return normalize("NFC", name).replace("\\", "/")
+    # undo the decoding that `zipfile` assumes
+    names = [
+        info.filename.encode("utf-8" if info.flag_bits & _UTF8 else "cp437", "replace")
+        for info in files
+    ]
+    # `--encoding` is about tables, and in Western Europe, Windows uses DOS's page for archives.
+    candidates = (NAMED_PAGE.get(), "cp850") if NAMED_PAGE.get() in CODE_PAGES else CODE_PAGES
+    encoding = encoding_of(b"\n".join(name for name in names if not is_utf8(name)), candidates)
+    return [name.decode("utf-8" if is_utf8(name) else encoding, "replace") for name in names]

@@ -10,6 +10,7 @@ IANA time zone database.
 
 import re
 from datetime import UTC, datetime, timedelta, timezone, tzinfo
+from functools import lru_cache
 from zoneinfo import ZoneInfo
 
 from k8sedu.errors import K8sEduError
@@ -19,17 +20,17 @@ _STAMP = re.compile(r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(?::\d\d(?:\.\d{1,6})?)?)\d
 _OFFSET = re.compile(r"([+-]\d\d):?(\d\d)")
 
 
-_CLOCK = r"(?P<year>\d{4})\D{1,6}(?P<hour>\d{1,2}):(?P<minute>\d\d)\s?(?P<half>[AP]\.?\s?M)?"
-_WRITTEN = (
-    re.compile(
-        rf"(?P<day>\d{{1,2}})\.? (?:de )?(?P<month>[^\W\d]{{3,}})\.? (?:de )?{_CLOCK}",
-        re.IGNORECASE,
-    ),
-    re.compile(rf"(?P<month>[^\W\d]{{3,}})\.? (?P<day>\d{{1,2}}), {_CLOCK}", re.IGNORECASE),
+_WRITTEN = re.compile(
+    r"(?P<date>(?:[^\W\d][\w-]*, )?"  # the weekday tells languages apart that share the name of a month
+    r"(?:(?<!\d)\d{1,2}\.? [^\d:]{3,20} \d{4}"
+    r"|[^\W\d]{3,}\.? \d{1,2}, \d{4}"
+    r"|\d{4}[年년] ?\d{1,2}[月월] ?\d{1,2}[日일])"
+    r"\D{0,20}\d{1,2}[:.]\d\d)(?:\s?(?P<half>[AP])\.?\s?M\b)?",
+    re.IGNORECASE,
 )
-"""Match dates as people write them, such as 1 December 2026, 17:55, in European or American order.
+"""Finds a date such as 1 December 2026, 17:55 in a sentence, in European, American or East Asian
+order. It does not match 03/04/2026, at which dateparser would guess.
 """
-_CHINESE = re.compile(r"(\d{4})年 ?(\d{1,2})月 ?(\d{1,2})日\D*(\d{1,2}):(\d\d)")
 _TIME = r"(?:,?[ T](?P<hour>\d{1,2})(?P<time>:\d\d(?::\d\d)?)(?: ?(?P<half>[AP])M)?)?"
 _NUMERIC_YEAR_LAST = re.compile(
     rf"(?P<first>\d{{1,2}})(?P<sign>[./])(?P<second>\d{{1,2}})[./](?P<year>\d{{4}}){_TIME}"
@@ -55,25 +56,6 @@ _SPREADSHEET_EPOCH = datetime(1899, 12, 30)
 _MINUTES_PER_DAY = 1440
 _SERIAL = re.compile(r"[45]\d{4}(?:\.\d+)?")
 """Matches a date in this century that a spreadsheet has saved as a day number."""
-_MONTHS = (
-    "jan ene gen",
-    "feb fév fev",
-    "mar mär maa mrt",
-    "apr avr abr",
-    "may mai mag mei",
-    "jun juin giu",
-    "jul juil lug",
-    "aug aoû ago",
-    "sep set",
-    "oct okt ott out",
-    "nov",
-    "dec dez déc dic",
-)
-"""The first letters of the months in English, German, French, Spanish, Italian, Portuguese and
-Dutch.
-"""
-_MISLEADING_MONTHS = ("marras", "maai", "maaj", "maay", "mayr", "meith")
-"""The months in Unicode's CLDR that begin like a different one, such as the Finnish November."""
 USE_ENGLISH = (
     "download the grading worksheet again, in English, and do not save it in a spreadsheet"
 )
@@ -221,12 +203,16 @@ def _parse_hour(match: re.Match[str]) -> int:
 
 def _parse_month(name: str) -> int:
     """Return the number of a month, or 0 if the name is not a month."""
-    if name.lower().startswith(_MISLEADING_MONTHS):
-        return 0
-    for number, prefixes in enumerate(_MONTHS, 1):
-        if name.lower().startswith(tuple(prefixes.split())):
-            return number
-    return 0
+    date = _parse_written(f"15 {name} 2026")
+    return date.month if date else 0
+
+
+@lru_cache(maxsize=4096)
+def _parse_written(text: str) -> datetime | None:
+    """Return the time in a text that has a day, a month and a year, and nothing else."""
+    import dateparser
+
+    return dateparser.parse(text, settings={"STRICT_PARSING": True, "PARSERS": ["absolute-time"]})
 
 
 def has_written_time(text: str) -> bool:
@@ -239,8 +225,8 @@ def has_written_time(text: str) -> bool:
 
 
 def read_written(text: str, zone: tzinfo | None = None) -> datetime | None:
-    """Return the time in a sentence from Moodle's grading worksheet, in Chinese or a language of
-    `_MONTHS`; None if the sentence contains no time.
+    """Return the time in a sentence from Moodle's grading worksheet, in any language that
+    dateparser knows; None if the sentence contains no time.
 
     >>> [
     ...     read_written(text, UTC).hour
@@ -259,17 +245,9 @@ def read_written(text: str, zone: tzinfo | None = None) -> datetime | None:
     [18, 18]
     >>> read_written("-")
     """
-    if parts := _CHINESE.search(text):
-        year, month, day, hour, minute = map(int, parts.groups())
-        if "下午" in text or "晚上" in text:  # afternoon or evening
-            hour = hour % 12 + 12
-    elif parts := next((match for pattern in _WRITTEN if (match := pattern.search(text))), None):
-        month = _parse_month(parts["month"])
-        day, year, minute = (int(parts[name]) for name in ("day", "year", "minute"))
-        hour = _parse_hour(parts)
-    else:
+    written = _WRITTEN.search(text)
+    if written is None:
         return read_stamp(text, zone)
-    try:
-        return attach_zone(datetime(year, month, day, hour, minute), zone)
-    except ValueError:
-        return None
+    half = f" {written['half']}M" if written["half"] else ""  # dateparser misses "p. m."
+    moment = _parse_written(written["date"] + half)
+    return attach_zone(moment, zone) if moment else None

@@ -8,13 +8,14 @@ can open.
 Left out: cells that a script creates in the browser.
 """
 
+import codecs
 import re
 from collections.abc import Iterator
 from html.parser import HTMLParser
 
 from k8sedu.homework.tables.cells import Grid
-from k8sedu.text.code_pages import page_named
-from k8sedu.text.decoding import encoding_of
+from k8sedu.homework.tables.named_encoding import page_named
+from k8sedu.text.decoding import unicode_form_of
 
 _CHARSET = re.compile(rb"""<meta[^>]+charset\s*=\s*["']?([\w-]+)""", re.IGNORECASE)
 MAX_SPAN = 1_000
@@ -27,10 +28,8 @@ def grids(data: bytes) -> Iterator[Grid]:
     Raises:
         ValueError: the page is not in the encoding that it declares.
     """
-    match = _CHARSET.search(data[:10_000])
-    charset = (
-        match[1].decode().lower() if match and encoding_of(data) == "utf-8" else encoding_of(data)
-    )
+    declared = None if data.startswith(codecs.BOM_UTF8) else _CHARSET.search(data[:10_000])
+    charset = declared[1].decode() if declared else unicode_form_of(data)
     reader = _TableParser()
     reader.feed(data.decode(page_named(charset)))
     reader.close()

@@ -5,7 +5,7 @@ A certificate binds a public key to a name, and the authority signs it. The keys
 P-256. The package `cryptography` does the mathematics and the encoding. It is loaded on first use,
 because only a served cluster has keys, and a browser's Python does not have this package.
 
-Signatures are deterministic: the same key, names and dates give the same certificate.
+The same key, names and dates give the same certificate. PyJWT signs tokens with the same keys.
 
 Source: RFC 5280 (certificates), RFC 2986 (requests), RFC 6979 (deterministic ECDSA).
 Left out: other curves and RSA for the cluster's own keys; a certificate request may contain any
@@ -14,6 +14,7 @@ kind of key.
 
 import base64
 import hashlib
+import json
 from collections.abc import Iterable
 from datetime import datetime
 from ipaddress import ip_address
@@ -25,6 +26,8 @@ if TYPE_CHECKING:
     from cryptography import x509
     from cryptography.hazmat.primitives.asymmetric import ec
 
+ALGORITHM = "ES256"
+"""How tokens are signed: with ECDSA on the curve P-256."""
 CURVE_ORDER = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
 """The secret of a key is a positive number below this one."""
 USES = {"server auth": "1.3.6.1.5.5.7.3.1", "client auth": "1.3.6.1.5.5.7.3.2"}
@@ -61,45 +64,34 @@ class Key(NamedTuple):
     def jwk(self) -> dict[str, str]:
         """The public key as a JSON Web Key (RFC 7517)."""
         point = self._derive_private_key().public_key().public_numbers()
-        x, y = (
-            base64.urlsafe_b64encode(part.to_bytes(32, "big")).decode().rstrip("=")
-            for part in (point.x, point.y)
-        )
+        x, y = map(_encode_number, (point.x, point.y))
         return {"kty": "EC", "crv": "P-256", "kid": x[:16], "x": x, "y": y}
 
-    def sign(self, data: bytes) -> bytes:
-        """Return the ECDSA signature of data in DER."""
-        private = self._derive_private_key()
-        from cryptography.hazmat.primitives import hashes
-        from cryptography.hazmat.primitives.asymmetric import ec
+    def sign_token(self, claims: dict[str, Any]) -> str:
+        """Return a JSON Web Token (RFC 7519) with these claims."""
+        public = self.jwk
+        import jwt
 
-        return private.sign(data, ec.ECDSA(hashes.SHA256(), deterministic_signing=True))
+        private = jwt.PyJWK({**public, "d": _encode_number(self.secret)})
+        headers = {"kid": public["kid"], "typ": None}  # Kubernetes names no type
+        return jwt.encode(claims, private, ALGORITHM, headers)
 
-    def signature(self, data: bytes) -> tuple[int, int]:
-        """Return the ECDSA signature of data as the two numbers that a token contains."""
-        der_signature = self.sign(data)
-        from cryptography.hazmat.primitives.asymmetric.utils import decode_dss_signature
+    def read_token(self, token: str) -> dict[str, Any] | None:
+        """Return the claims of a token, or None unless it was signed with this key. The caller
+        checks the claims, because their times are simulated.
 
-        return decode_dss_signature(der_signature)
-
-    def has_signed(self, data: bytes, signature: tuple[int, int]) -> bool:
-        """Return whether a signature of data was made with this key.
-
-        >>> signature = Key(7).signature(b"yes")
-        >>> Key(7).has_signed(b"yes", signature), Key(7).has_signed(b"no", signature)
-        (True, False)
+        >>> token = Key(7).sign_token({"sub": "ada"})
+        >>> Key(7).read_token(token), Key(8).read_token(token)
+        ({'sub': 'ada'}, None)
         """
-        public = self._derive_private_key().public_key()
-        from cryptography.exceptions import InvalidSignature
-        from cryptography.hazmat.primitives import hashes
-        from cryptography.hazmat.primitives.asymmetric import ec
-        from cryptography.hazmat.primitives.asymmetric.utils import encode_dss_signature
+        public = self.jwk
+        import jwt
 
         try:
-            public.verify(encode_dss_signature(*signature), data, ec.ECDSA(hashes.SHA256()))
-        except InvalidSignature:
-            return False
-        return True
+            payload = jwt.PyJWS().decode(token, jwt.PyJWK(public), [ALGORITHM])
+        except jwt.InvalidTokenError, UnicodeError:
+            return None
+        return dict(json.loads(payload))
 
     def _derive_private_key(self) -> ec.EllipticCurvePrivateKey:
         """Return the key as a `cryptography` object. Callers do this before their own imports, so
@@ -119,6 +111,11 @@ class Key(NamedTuple):
                 " authority.key, or delete it to get a new certificate authority"
             )
         return ec.derive_private_key(self.secret, ec.SECP256R1())
+
+
+def _encode_number(number: int) -> str:
+    """Return a part of a key as a JSON Web Key contains it."""
+    return base64.urlsafe_b64encode(number.to_bytes(32, "big")).decode().rstrip("=")
 
 
 class Subject(NamedTuple):

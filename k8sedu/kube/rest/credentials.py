@@ -10,7 +10,6 @@ its Pod, and the token in a Secret has the same form as any other.
 """
 
 import base64
-import json
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
@@ -26,11 +25,17 @@ from k8sedu.kube.controllers.service_accounts import (
     TOKEN_TYPE,
     account_of,
 )
-from k8sedu.kube.rest.certificates import Authority, CertificateError, Key, SigningRequest, Subject
+from k8sedu.kube.rest.certificates import (
+    ALGORITHM,
+    Authority,
+    CertificateError,
+    Key,
+    SigningRequest,
+    Subject,
+)
 from k8sedu.kube.rest.signers import SIGNERS, check_request
 
 ISSUER = "https://kubernetes.default.svc.cluster.local"
-ALGORITHM = "ES256"
 HOUR_S = 3_600
 YEAR_S = 365 * 24 * HOUR_S
 _DAY_MS = 24 * HOUR_S * 1000
@@ -113,10 +118,7 @@ class Credentials:
             "kubernetes.io": private_claims,
             "sub": f"system:serviceaccount:{account.namespace}:{account.name}",
         }
-        header = {"alg": ALGORITHM, "kid": self.authority.key.jwk["kid"]}
-        text = f"{_encode_token_part(header)}.{_encode_token_part(claims)}"
-        signature = self.authority.key.signature(text.encode())
-        return f"{text}.{_encode_signature(signature)}"
+        return self.authority.key.sign_token(claims)
 
     def requested_token(
         self, account: ApiObject, spec: Mapping[str, Any], *, now_ms: int
@@ -133,29 +135,15 @@ class Credentials:
         )
         return {"token": token, "expirationTimestamp": to_text(now_ms + 1000 * seconds)}
 
-    def _has_signed(self, text: str, signature: str) -> bool:
-        """Return whether the last part of a token is the authority's signature of the rest."""
-        try:
-            data = text.encode()
-            raw = base64.urlsafe_b64decode(f"{signature}==")
-        except ValueError:
-            return False
-        numbers = int.from_bytes(raw[:32], "big"), int.from_bytes(raw[32:64], "big")
-        # Base64 decoding skips stray characters, so several texts decode to the same numbers.
-        is_exact = _encode_signature(numbers) == signature
-        return is_exact and self.authority.key.has_signed(data, numbers)
-
     def user(
         self, server: Any, token: str, *, now_ms: int, audiences: Iterable[str] = ()
     ) -> User | None:
         """Return the service account to which a token belongs if it is valid for one of the
         audiences, by default for the API server.
         """
-        text, _, signature = token.rpartition(".")
-        if not self._has_signed(text, signature):
+        claims = self.authority.key.read_token(token)
+        if claims is None:
             return None
-        payload = text.rpartition(".")[2]
-        claims = json.loads(base64.urlsafe_b64decode(f"{payload}=="))
         accepted_audiences = set(audiences) or {ISSUER}
         if accepted_audiences.isdisjoint(claims["aud"]):
             return None
@@ -277,13 +265,3 @@ def requested_by(request: ApiObject, user: User) -> ApiObject:
     """Return a CertificateSigningRequest with the user who sent it."""
     document = request.document()
     return type(request).of({**document, "spec": {**document["spec"], **user.document()}})
-
-
-def _encode_signature(numbers: tuple[int, int]) -> str:
-    raw = b"".join(number.to_bytes(32, "big") for number in numbers)
-    return base64.urlsafe_b64encode(raw).decode().rstrip("=")
-
-
-def _encode_token_part(part: Any) -> str:
-    text = json.dumps(part, separators=(",", ":"))
-    return base64.urlsafe_b64encode(text.encode()).decode().rstrip("=")

@@ -2,8 +2,8 @@
 USB stick can load only scripts.
 
 `python.js` contains Pyodide, this package without its lessons, and what labs and tasks
-use. Borg and Kubernetes need NumPy and PyYAML, which are in a second file, `python-kube.js`, so
-that a page about Raft does not have to wait for them.
+use. Borg and Kubernetes need NumPy, PyYAML and wcwidth, which are in a second file,
+`python-kube.js`, so that a page about Raft does not have to wait for them.
 
 Left out: matplotlib and pandas. Charts in a page cannot be redrawn.
 """
@@ -36,14 +36,14 @@ from k8sedu.web.live.pyodide import FILES, pyodide
 
 NAME = "python.js"
 KUBE = "python-kube.js"
-ONLY_KUBE = re.compile(r"(numpy|yaml|k8sedu/borg|k8sedu/cli|k8sedu/kube)/")
+ONLY_KUBE = re.compile(r"(numpy|wcwidth|yaml|k8sedu/borg|k8sedu/cli|k8sedu/kube)/")
 """Matches the files that belong in the second script, `python-kube.js`."""
 USES_KUBE = re.compile(
     r"\b(kube|borg|managers|packing|np)\.\w"
     r"|\bk8sedu(\.| import [\w, ]*)(kube|borg|scheduler|service)\b"
 )
 """Matches what requires the second script, such as `kube.lab` or `from k8sedu import borg`."""
-PACKAGES = ("simpy", "traitlets", "yaml")
+PACKAGES = ("simpy", "traitlets", "wcwidth", "yaml")
 EXTRA_FILES = (
     "markup/__init__.py",
     "markup/needed.py",
@@ -204,13 +204,16 @@ def sources(packages: tuple[str, ...] = PACKAGES) -> Iterator[tuple[str, bytes]]
 
 
 def task_sources() -> dict[str, bytes]:
-    """Return the files `FOR_TASKS`, by path. A sandbox has only the other `sources`."""
+    """Return the files `FOR_TASKS` and a small `chardet`, by path. A sandbox has only the other
+    `sources`, and the real chardet.
+    """
     paths = {
         path.relative_to(folder.parent).as_posix(): path
         for folder in map(_locate_package, ("k8sedu", "mistune"))
         for path in sorted(folder.rglob("*"))
     }
-    return {name: path.read_bytes() for name, path in paths.items() if FOR_TASKS.fullmatch(name)}
+    tasks = {name: path.read_bytes() for name, path in paths.items() if FOR_TASKS.fullmatch(name)}
+    return tasks | _read_top_level_module("chardet.py")
 
 
 def has_module(name: str) -> bool:

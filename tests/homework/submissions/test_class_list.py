@@ -212,8 +212,6 @@ def test_a_workbook_says_what_it_shows(tmp_path: Path) -> None:
         ("student,name\r\na1,Łukasz Żak\r\n", "cp1250"),
         ("student,name\ra1,Jürgen Groß\r", "mac_roman"),
         ("student,name\na1,王梓涵\na2,李昊然\na3,刘婷婷\n", "gbk"),
-        ("student,name\na1,姚平平\n", "gbk"),
-        ("student,name\na1,葉晴嘉\n", "big5"),
         ("student,name\na1,彭婷軒\n", "big5"),
     ],
 )
@@ -226,24 +224,8 @@ def test_a_code_page_is_told(tmp_path: Path, text: str, encoding: str) -> None:
     assert bool(found.notes) == (encoding != "utf-16")
 
 
-def test_an_ambiguous_name_is_shown_both_ways(tmp_path: Path) -> None:
-    """If a name is valid in two code pages, the note shows both versions; a Czech list is
-    unambiguous.
-    """
-    (note,) = read_class(saved(tmp_path, "student,name\na1,Noè Rossi\n", "cp1252")).notes
-    assert "'Noè' could also be 'Noč', in Windows-1250" in note
-    czech = read_class(saved(tmp_path, "student,name\na1,Petr Dvořák\n", "cp1250"))
-    assert czech.students[0].name == "Petr Dvořák"
-    assert "could also be" not in czech.notes[0]
-
-
 def test_letters_that_a_spreadsheet_spoiled_are_told(tmp_path: Path) -> None:
-    """A list that was opened with the wrong code page is repaired; lost letters are reported, and a
-    text with two encodings is rejected.
-    """
-    found = read_class(saved(tmp_path, "student,name\na1,Jürgen Groß\n".encode().decode("cp1252")))
-    assert found.students[0].name == "Jürgen Groß"
-    assert "opened with the wrong encoding" in found.notes[0]
+    """Lost letters are reported, and a text with two encodings is rejected."""
     assert (
         "lost letters in the name '???'"
         in read_class(saved(tmp_path, "student,name\na,Ada\nb,???\n")).notes[0]

@@ -5,6 +5,7 @@ language packs. No file here comes from a running Moodle.
 """
 
 import csv
+from datetime import UTC, datetime
 from pathlib import Path
 from string import ascii_letters
 
@@ -18,6 +19,7 @@ from k8sedu.homework.marking.results import QuestionResult, Result
 from k8sedu.homework.record.late_rules import read_late_rule
 from k8sedu.homework.reports import sheets
 from k8sedu.homework.submissions.class_list import read_class
+from k8sedu.homework.submissions.times import read_written
 
 DATES = (
     "Friday, {} March 2027, 6:05 PM",
@@ -124,10 +126,23 @@ def test_markers_are_neither_groups_nor_dates(tmp_path, count, groups):
 
 
 @pytest.mark.parametrize(
-    "date", ["пятница, {} марта 2027, 18:05", "pe {}. marraskuuta 2027, 18:05"]
+    ("date", "month"),
+    [
+        ("пятница, 5 марта 2027, 18:05", 3),
+        ("pe 5. marraskuuta 2027, 18:05", 11),
+        ("piątek, 5 listopada 2027, 18:05", 11),
+        ("utorak, 5. listopada 2027, 18:05", 10),
+        ("Prolongation accordée jusqu'au vendredi 5 mars 2027, 18:05", 3),
+    ],
 )
+def test_dates_are_read_in_other_languages(date, month):
+    """The Finnish November is not taken for March, nor the Croatian October for November."""
+    assert read_written(date, UTC) == datetime(2027, month, 5, 18, 5, tzinfo=UTC)
+
+
+@pytest.mark.parametrize("date", ["Fri {}/04/2027, 18:05", "Thứ Sáu, {} tháng 3 2027, 18:05"])
 def test_dates_in_another_language_are_never_dropped_silently(tmp_path, date):
-    """The Finnish November is not taken for March."""
+    """A date that dateparser does not know, or would guess at, is reported."""
     path = tmp_path / "sheet.csv"
     write_worksheet(path, date, {"names"})
     students, notes, _ = read_class(path)

@@ -106,7 +106,6 @@ def test_a_stored_token_is_still_valid() -> None:
 def test_the_same_input_gives_the_same_bytes() -> None:
     """Certificates and tokens end up in stored objects, so they must not be random."""
     assert issued(["localhost"]) == issued(["localhost"])
-    assert Key(5).sign(b"token") == Key(5).sign(b"token")
 
 
 def test_a_server_has_names_and_addresses() -> None:
@@ -137,3 +136,16 @@ def test_only_a_key_needs_cryptography() -> None:
     )
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, check=True)
     assert done.stdout.startswith(b'certificates need the package "cryptography": ')
+
+
+def test_a_stored_token_stays_valid() -> None:
+    """The Secrets in a data folder have tokens, such as this one from release 0.9.0."""
+    token = (
+        "eyJhbGciOiJFUzI1NiIsImtpZCI6ImpsTTdiNkNfZTBZbHV6Qm0ifQ.eyJzdWIiOiJhZGEifQ."
+        "jRJ_Wxu4HhNProMt4uOqXWwW2EwCSnwC61-ozocWLKGdJXGXBkVJizPZ1utK_5Tv_J8B236hwTpW-LMOL5Gt5A"
+    )
+    assert Key(7).read_token(token) == {"sub": "ada"}
+    assert Key(7).sign_token({"sub": "ada"}).split(".")[:2] == token.split(".")[:2]
+    assert [Key(7).read_token(wrong) for wrong in ("", "é.é.é", token[:-2], f"{token}!")] == [
+        None
+    ] * 4

@@ -31,11 +31,11 @@ VARIABLE = "K8SEDU_PYODIDE"
 """Names a folder with Pyodide and NumPy, for a machine without npm or without a network."""
 PACKAGES = (
     *("networkx", "tqdm", "typing_extensions", "IPython", "ipython_pygments_lexers", "decorator"),
-    *("pygments", "prompt_toolkit", "wcwidth", "stack_data", "executing", "asttokens", "pure_eval"),
-    *("pexpect", "ptyprocess"),
+    *("pygments", "prompt_toolkit", "stack_data", "executing", "asttokens", "pure_eval"),
+    *("pexpect", "ptyprocess", "chardet"),
 )
-"""Packages in pure Python that are copied if they are installed: some that homework uses, and
-IPython with what it imports.
+"""Packages in pure Python that are copied if they are installed: some that homework uses,
+IPython with what it imports, and chardet, whose compiled parts are optional.
 """
 SKIPPED_SUFFIXES = (".pyc", ".so", ".pyd", ".dll", ".dylib")
 """The files of a package that work only on this machine. Its data files are copied."""

@@ -15,6 +15,7 @@ Source: the tags on Docker Hub in December 2025, with room for the releases of a
 
 import re
 from collections.abc import Mapping
+from difflib import SequenceMatcher
 
 NEWEST = {
     "alpine": "3.30",
@@ -60,9 +61,9 @@ MALFORMED = re.compile(r"[^\w./:\[\]-]|//|^[/:.-]|[/:]$|:[^/]*:[^/]*$|:[.-]")
 """Matches names such as `nginx=1.29`, `https://host/app`, `nginx:` and `nginx::1`."""
 SHORTEST = 5
 """Shorter image names are never compared, because they resemble too many others."""
-LONG = 7
-"""A misspelled name may contain one mistake, or two if the correct name is at least this long."""
-REAL_WORDS = {"mango", "mongol", "radis"}
+MIN_SIMILARITY = 0.8
+"""The share of letters that a misspelled name has in common with the right one: four of five."""
+REAL_WORDS = {"mango", "mongol", "radis", "tomato"}
 """Names that resemble an official image, but are probably not misspelled."""
 
 
@@ -129,30 +130,7 @@ def _is_misspelled(name: str, official_images: Mapping[str, str]) -> bool:
 def _is_typo_of(name: str, official: str) -> bool:
     if len(official) < SHORTEST or name[0] != official[0] or official in name:
         return False
-    max_distance = 2 if len(official) >= LONG else 1
-    return _edit_distance(name, official) <= max_distance
-
-
-def _edit_distance(typed: str, meant: str) -> int:
-    """Return the number of letters that were changed, added, left out or swapped.
-
-    >>> _edit_distance("ngnix", "nginx"), _edit_distance("busyboks", "busybox")
-    (1, 2)
-    """
-    # rows[i][j] is the distance between typed[:i] and meant[:j].
-    rows = [list(range(len(meant) + 1))]
-    for i, typed_letter in enumerate(typed, 1):
-        row = [i]
-        for j, meant_letter in enumerate(meant, 1):
-            deletion = rows[i - 1][j] + 1
-            insertion = row[j - 1] + 1
-            substitution = rows[i - 1][j - 1] + (0 if typed_letter == meant_letter else 1)
-            cost = min(deletion, insertion, substitution)
-            if i > 1 and j > 1 and typed_letter == meant[j - 2] and meant_letter == typed[i - 2]:
-                cost = min(cost, rows[i - 2][j - 2] + 1)  # two neighboring letters are swapped
-            row.append(cost)
-        rows.append(row)
-    return rows[-1][-1]
+    return SequenceMatcher(None, name, official).ratio() >= MIN_SIMILARITY
 
 
 def name_problem(image: str) -> str:

@@ -3,7 +3,6 @@
 Source: none.
 """
 
-import unicodedata
 from collections.abc import Iterator, Sequence
 from textwrap import wrap
 
@@ -126,12 +125,18 @@ def _format_footer(results: Results, language: str | None) -> Iterator[str]:
 
 
 def measure_columns(text: str) -> int:
-    """Return the width of a string in terminal columns; a Chinese character takes two.
+    r"""Return the width of a string in terminal columns; a Chinese character takes two.
 
-    >>> measure_columns("web"), measure_columns("总分")
-    (3, 4)
+    >>> (
+    ...     measure_columns("web"),
+    ...     measure_columns("总分"),
+    ...     measure_columns("cafe\u0301"),
+    ... )
+    (3, 4, 4)
     """
-    return sum(2 if unicodedata.east_asian_width(letter) in "WF" else 1 for letter in text)
+    import wcwidth
+
+    return wcwidth.width(text)
 
 
 def pad(text: str, width: int, *, right: bool = False) -> str:
