@@ -273,7 +273,6 @@ OTHER_VALUES: dict[str, dict[str, Any]] = {
         "watch_delay_ms": (300, 400),
         "min_sync_ms": 3_000,
         "release": "1.33",
-        "defaults": ("0.7.0", {"services": 1_000}),
     },
 }
 """Setting → a value other than its default, and what else the run needs, if anything.

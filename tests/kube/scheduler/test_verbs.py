@@ -168,7 +168,7 @@ def test_a_saved_run_keeps_its_settings(tmp_path: Path) -> None:
         scheduler.simulate(cell, "at 1s cordon m1 m2", duration="2s", frames=False),
     ):
         assert reload(run, tmp_path).fork().digest() == run.digest()
-    with pytest.raises(K8sEduError, match="saved without its objects"):
+    with pytest.raises(K8sEduError, match="lacks your objects"):
         reload(scheduler.simulate(objects=objects, frames=False), tmp_path).fork()
 
 

@@ -18,7 +18,7 @@ def test_a_run_in_which_a_node_joins_can_be_forked() -> None:
         assert {step.kind for step in steps} & {"node_join", "machine_down"} == {"node_join"}
 
 
-def test_a_run_with_a_late_replacement_says_why_it_cannot_be_forked() -> None:
+def test_a_run_with_a_late_replacement_cannot_be_forked() -> None:
     """Its past would differ today."""
-    with pytest.raises(DifferentPastError, match=r"replaced its Pods later.*simulate it again"):
+    with pytest.raises(DifferentPastError, match=r"reproduce step \d+ .*simulate it again"):
         Trace.load(STORED / "replacement.jsonl").fork("at 8s cordon a")
