@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from support.marked_results import write_policy
 from support.needs import has_sandbox
 
 from k8sedu.cli import main
@@ -180,7 +181,7 @@ def test_a_table_that_cannot_be_written_is_written_later(
 
 def test_the_class_has_a_format_number() -> None:
     """Release 0.6.0 supports format 2, so it refuses this one."""
-    Store(Path()).write_class("sum", [])
+    write_policy(Store(Path()), assignment="sum")
     assert json.loads(Path("_class.json").read_text())["format"] == 3
 
 

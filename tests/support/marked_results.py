@@ -1,18 +1,21 @@
-"""Apply graders' decisions to one student's result, without a results folder.
+"""Apply graders' decisions to one student's result, or record a result without grading.
 
 Each function turns its arguments into facts, and returns the result that is derived from them.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import UTC, datetime
+from typing import Any
 
 from k8sedu.homework.marking.manual_points import AUTO
-from k8sedu.homework.marking.results import BONUS, HandMark, Result
+from k8sedu.homework.marking.results import BONUS, HandMark, Result, as_json, from_json
 from k8sedu.homework.record import decisions, older_results
 from k8sedu.homework.record.facts import Facts
 from k8sedu.homework.record.grades import derive_grade
 from k8sedu.homework.record.migration import describe_class_mark
+from k8sedu.homework.record.store import Store
+from k8sedu.text.control_characters import escape_controls_in_json
 from k8sedu.text.spelling import fold_word
 
 SET = " was given"
@@ -68,3 +71,23 @@ def _apply_manual_marks(facts: Facts, result: Result) -> Result:
         bonus=grade.result.bonus,
         flags=(*result.flags, *(review.doubt for review in grade.outdated)),
     )
+
+
+def write_result(store: Store, result: Result) -> Result:
+    """Record the facts that lead to a result, as the migration of a folder does, and return the
+    result that is derived from them.
+    """
+    result = from_json(escape_controls_in_json(as_json(result)), result.student)
+    with store.transaction() as facts:
+        if result != store.read(result.student):
+            older_results.record_groups(facts, {}, [result.group])
+            older_results.record_result(facts, result)
+            older_results.record_penalties(facts, [result])
+    return derive_grade(facts, result.student).result
+
+
+def write_policy(store: Store, results: Iterable[Result] = (), **fields: Any) -> None:
+    """Record which students a run of `grade` has graded, and other fields of its policy."""
+    students = tuple(result.student for result in results)
+    with store.transaction() as facts:
+        facts.add(replace(facts.policy, students=students, at=store.now, **fields))

@@ -7,7 +7,7 @@ decisions and the late penalty.
 
 from collections.abc import Iterable, Mapping
 from datetime import datetime
-from typing import Any, Literal, NamedTuple, Protocol
+from typing import Any, Literal, NamedTuple
 
 import k8sedu
 from k8sedu.errors import K8sEduError
@@ -264,14 +264,6 @@ class Result(NamedTuple):
         """Return the part of `changes` that was decided for this student alone."""
         marks = {name: mark for name, mark in self.changes.items() if name not in self.class_marks}
         return marks | ({BONUS: self.own_bonus} if self.own_bonus else {})
-
-
-class OfStudent(Protocol):
-    """Anything that belongs to a student: a result or a submission."""
-
-    @property
-    def student(self) -> str:
-        """Return the id of the student to whom the object belongs."""
 
 
 BONUS = "bonus"

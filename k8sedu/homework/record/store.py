@@ -1,31 +1,24 @@
 """The grades and the settings of a class, as commands and programs read them."""
 
 import os
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
 from k8sedu.homework.marking.results import (
-    BONUS,
     NO_DEADLINE,
-    HandMark,
-    OfStudent,
     Result,
     ResultError,
-    as_json,
-    from_json,
 )
-from k8sedu.homework.record import decisions, migration, older_results
+from k8sedu.homework.record import migration
 from k8sedu.homework.record.attempts import list_refused_files
-from k8sedu.homework.record.facts import WHOLE_CLASS, Facts, Matter, Total, Verdict
+from k8sedu.homework.record.facts import Facts, Total, Verdict
 from k8sedu.homework.record.folder import ResultsFolder
-from k8sedu.homework.record.grades import Grade, derive_grade, derive_grades, mark_of
+from k8sedu.homework.record.grades import Grade, derive_grade, derive_grades
 from k8sedu.homework.record.late_rules import DATE_OPTIONS
 from k8sedu.homework.submissions.students import Student, check_student_id, place_name
-from k8sedu.text.control_characters import escape_controls_in_json
 
 
 def results_folder(output: Path) -> Path:
@@ -90,7 +83,7 @@ class Store(ResultsFolder):
     def migrated_history(self, student: str) -> list[Result]:
         """Return the older results in the backup that a migrated folder has."""
         with suppress(ResultError):  # no grade depends on the backup
-            return migration.read_student_file(self.path(student))[1:]
+            return migration.read_student_file(self._locate_older_file(student))[1:]
         return []
 
     @property
@@ -143,66 +136,9 @@ class Store(ResultsFolder):
         name = f"{migration.CLASS_LIST_STEM}{path.suffix}"
         self.keep_copy(name, read_for_copy(path), replaces=previous.name if previous else "")
 
-    # -- for programs that were written for k8sedu 0.6.0 or earlier --------------------------------
-
-    def path(self, student: str) -> Path:
-        """Return the file in which those releases stored a student's results."""
-        legacy_path = self.folder / f"{check_student_id(student)}.json"
-        if os.path.isfile(legacy_path):  # noqa: PTH113  # a Path raises where Windows refuses the name
-            return legacy_path
+    def _locate_older_file(self, student: str) -> Path:
+        """Return the file with a student's results in a folder of format 1 or 2."""
+        by_id = self.folder / f"{check_student_id(student)}.json"
+        if os.path.isfile(by_id):  # noqa: PTH113  # a Path raises where Windows refuses the name
+            return by_id
         return self.folder / f"{place_name(student)}.json"
-
-    def write(self, result: Result, *, keep: bool = True) -> Result:  # noqa: ARG002  # all is kept
-        """Record the facts that lead to this result, and return it as it is derived from them."""
-        result = from_json(
-            escape_controls_in_json(as_json(result)), check_student_id(result.student)
-        )
-        with self.transaction() as facts:
-            if result != self.read(result.student):
-                older_results.record_groups(facts, {}, [result.group])
-                older_results.record_result(facts, result)
-                older_results.record_penalties(facts, [result])
-        return derive_grade(facts, result.student).result
-
-    def write_class(
-        self,
-        assignment: str,
-        results: Iterable[OfStudent],
-        listed: Iterable[Student] = (),
-        rule: Mapping[str, Any] | None = None,
-        groups: Mapping[str, tuple[str, ...]] | None = None,
-    ) -> None:
-        """Record the graded students, the groups, and the options for the assignment."""
-        with self.transaction() as facts:
-            students = tuple(result.student for result in results)
-            policy = replace(
-                facts.policy,
-                assignment=assignment,
-                students=students,
-                class_list=tuple(listed),
-                options=dict(rule or {}),
-                groups=facts.policy.groups if groups is None else groups,
-                at=self.now,
-            )
-            facts.add(policy)
-
-    @property
-    def for_everyone(self) -> dict[str, HandMark]:
-        """Return the marks that were set for the whole class, by question or `bonus`."""
-        return {
-            decision.target or BONUS: mark_of(decision)
-            for matter in (Matter.OVERRIDE, Matter.BONUS)
-            for decision in self.facts.decisions(matter, WHOLE_CLASS)
-        }
-
-    def set_for_everyone(self, name: str, mark: HandMark | None) -> None:
-        """Record a mark for the students who submit later, or withdraw it."""
-        with self.transaction() as facts:
-            results = self.latest()
-            decision = migration.describe_class_mark(name, mark or HandMark(0, ""), results)
-            earlier = decisions.list_decisions(facts, WHOLE_CLASS, decision.matter, decision.target)
-            decisions.withdraw(facts, earlier, decisions.Signature(at=self.now))
-            if mark:
-                facts.add(decision, at=self.now)
-            for result in results:
-                older_results.record_marks(facts, result)

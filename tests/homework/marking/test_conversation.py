@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.marked_results import write_policy
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, assemble
@@ -143,7 +144,7 @@ def test_a_check_that_passes_without_points_says_why() -> None:
 def test_nbgrader_names_an_assignment_by_its_folder(tmp_path: Path, rule: Any, name: str) -> None:
     """Outside nbgrader's layout, the notebook gives the name."""
     store = Store(tmp_path)
-    store.write_class("problem1", (), (), rule, {})
+    write_policy(store, assignment="problem1", options=rule)
     result = Result("ada", "problem1", "", "graded", ())
     table = export.nbgrader([result], name=export.name_in_nbgrader(store))
     assert table.splitlines()[1].startswith(f"{name},")

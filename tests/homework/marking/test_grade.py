@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.marked_results import write_result
 from support.needs import has_sandbox
 
 from k8sedu.homework.assignment import notebook as nb
@@ -508,11 +509,12 @@ def test_one_student_or_one_question_is_graded_again(etcd_class: Any, folder: Pa
         put(etcd_class, folder, student, {"q5": "watch_from = 1"})
     store = Store(folder.parent / "results")
     for old in graded(etcd_class, folder).results:
-        store.write(
+        write_result(
+            store,
             old._replace(
                 questions=tuple(one._replace(checks=()) for one in old.questions),
                 edition="an earlier one",
-            )
+            ),
         )
     only = graded(etcd_class, folder, again=RegradeSelection(("ada",), ("q1",)))
     assert (only.kept, points(only)) == (1, {"ada": 8, "bob": 0})

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support.marked_results import changed
+from support.marked_results import changed, write_result
 from support.needs import has_sandbox
 
 from k8sedu.homework.assignment.seeds import seed
@@ -119,7 +119,7 @@ def test_one_hands_in_and_all_have_the_marks(etcd_class: Any, tmp_path: Path, na
     ]
     assert results[0].graded == results[1].graded
     assert from_json(json.loads(json.dumps(as_json(results[0]))), "x") == results[0]
-    store.write(changed(results[1], "bonus", "2", why="drew the picture"))
+    write_result(store, changed(results[1], "bonus", "2", why="drew the picture"))
     rows = list(csv.reader(io.StringIO(manual.to_table(store.all()))))
     written = [row for row in rows if row[1].endswith("-why")]
     assert {row[0] for row in written} == {"ada"}

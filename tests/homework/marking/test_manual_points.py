@@ -10,11 +10,17 @@ from typing import Any
 
 import pytest
 from click.testing import CliRunner
-from support.marked_results import changed, with_hands, with_marks_for_everyone
+from support.marked_results import (
+    changed,
+    with_hands,
+    write_policy,
+    write_result,
+)
 
 from k8sedu.cli import main
 from k8sedu.homework.marking.manual_points import HandError
 from k8sedu.homework.marking.results import Late, Result, as_json, from_json
+from k8sedu.homework.record import older_results
 from k8sedu.homework.record.store import Store, results_folder
 from k8sedu.homework.record.table import format_table
 from k8sedu.homework.reports import export, feedback, manual
@@ -37,8 +43,10 @@ def grades(tmp_path: Path, ada: Result) -> Path:
     """Return a graded class."""
     store, path = Store(tmp_path / "etcd.results"), tmp_path / "etcd.csv"
     for student in SEVERAL:
-        store.write(ada._replace(student=student))
-    store.write_class("etcd", list(store.all()), [Student("ada", "Ada Lovelace")])
+        write_result(store, ada._replace(student=student))
+    write_policy(
+        store, store.all(), assignment="etcd", class_list=(Student("ada", "Ada Lovelace"),)
+    )
     path.write_text(format_table(store.latest(), store.students()))
     return path
 
@@ -157,17 +165,19 @@ def test_a_mark_for_everyone_is_for_those_who_hand_in(grades: Path, ada: Result)
     """A student without a submission gets it as soon as there is one, and not for an empty row."""
     store, absent = Store(results_folder(grades)), ada._replace(student="zoe")
     questions = tuple(question._replace(checks=()) for question in ada.questions)
-    store.write(absent._replace(status="missing", questions=questions))
-    store.write_class("etcd", list(store.all()))
+    write_result(store, absent._replace(status="missing", questions=questions))
+    write_policy(store, store.all())
     grades.write_text(format_table(store.latest()))
     told = call("set", grades, "everyone", "Q5", "1", "--why", "ambiguous")
     assert "points changed for 3 students; those without a submission (1) get them" in told
     assert points(grades)["zoe"] == 0
-    store.write_class("etcd", list(store.all()))  # as the next `grade` does
-    (mark,) = with_marks_for_everyone(absent, store.for_everyone).changes.values()
+    write_policy(store, store.all())  # as the next `grade` does
+    with store.transaction() as facts:
+        older_results.record_checks(facts, absent)
+    (mark,) = store.read("zoe").changes.values()
     assert (mark.points, mark.why) == (1, "ambiguous")
     call("set", grades, "everyone", "q5", "auto")
-    assert store.for_everyone == {}
+    assert Store(store.folder).read("zoe").changes == {}
 
 
 @pytest.mark.parametrize(

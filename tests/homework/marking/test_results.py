@@ -11,7 +11,7 @@ from typing import Any
 
 import openpyxl
 import pytest
-from support.marked_results import changed
+from support.marked_results import changed, write_policy, write_result
 
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.record.store import Store
@@ -35,9 +35,9 @@ def test_only_the_last_try_counts(tmp_path: Path, ada: Result) -> None:
     """
     store = Store(tmp_path)
     for name in ("lovelaceada", "ada"):
-        store.write(ada._replace(student=name))
+        write_result(store, ada._replace(student=name))
     assert len(store.latest()) == 2
-    store.write_class("raft", [ada], [Student("ada", "Ada Lovelace")])
+    write_policy(store, [ada], assignment="raft", class_list=(Student("ada", "Ada Lovelace"),))
     assert [result.student for result in store.latest()] == ["ada"]
     assert store.students() == (Student("ada", "Ada Lovelace"),)
     assert store.assignment == "raft"
@@ -62,7 +62,7 @@ def test_a_change_of_points_is_kept(tmp_path: Path, ada: Result) -> None:
         (marked, (most + 3, most + 2)),
     ]
     for result, change in steps:
-        stored = Store(tmp_path).write(result)
+        stored = write_result(Store(tmp_path), result)
         assert (stored.change and stored.change[:2]) == change
         assert Store(tmp_path).read("ada") == stored
 
@@ -74,7 +74,7 @@ def test_a_photo_is_kept_once(tmp_path: Path, ada: Result) -> None:
     last = ada.questions[-1]
     drawing = last._replace(manual=(last.manual[0]._replace(pictures=(photo,)),))
     for seed in range(3):
-        store.write(ada._replace(questions=(drawing,), seed=seed))
+        write_result(store, ada._replace(questions=(drawing,), seed=seed))
     assert (tmp_path / "_record.sqlite").stat().st_size < 1_000_000
     history = Store(tmp_path).history("ada")
     assert [old.questions[0].manual[0].pictures for old in history] == [(photo,)] * 2
@@ -98,9 +98,9 @@ def test_a_table_that_is_only_old_is_no_change(tmp_path: Path, ada: Result) -> N
     does not count as a manual change.
     """
     store, path = Store(tmp_path / "grades.results"), tmp_path / "grades.csv"
-    store.write(ada)
+    write_result(store, ada)
     path.write_text(format_table([ada]))
-    store.write(changed(ada, "q1", "2", why="copied"))
+    write_result(store, changed(ada, "q1", "2", why="copied"))
     expect_unedited(path, store.latest(), store.history)
     path.write_text(path.read_text().replace(f"ada,,{ada.points}", "ada,,50"))
     with pytest.raises(EditedError, match="line 2 gives ada 50 points"):
@@ -181,7 +181,7 @@ def test_a_students_text_is_no_message(tmp_path: Path, ada: Result) -> None:
     question = ada.questions[4]
     written = question.manual[0]._replace(answer=answer, points=None, before="1 of 3 points")
     questions = (question._replace(manual=(written,)),)
-    store.write(ada._replace(notes=(said,), flags=("a\nb",), questions=questions))
+    write_result(store, ada._replace(notes=(said,), flags=("a\nb",), questions=questions))
     (row,) = csv.DictReader(io.StringIO(format_table(store.latest())))
     assert row["notes"] == f"a b; {said.replace(';', ',')}"
     (row,) = csv.DictReader(io.StringIO(manual.to_table(store.latest())))

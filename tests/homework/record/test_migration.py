@@ -49,7 +49,7 @@ def test_an_older_folder_keeps_its_results_and_its_files(name):
     assert points() == before
     store = Store(RESULTS)
     for result in store.latest():
-        old = migration.read_student_file(store.path(result.student))[0]
+        old = migration.read_student_file(store.folder / f"{result.student}.json")[0]
         assert (result.questions, result.late, result.extra) == (old.questions, old.late, old.extra)
     assert set(files.values()) <= set(read_files().values())
     assert json.loads(read_files()["_class.json"])["format"] == 3

@@ -1,10 +1,11 @@
-"""A results folder returns what was written to it, by a program or by an earlier release."""
+"""A results folder returns what was written to it, also by an earlier release."""
 
 import json
 import sqlite3
 from contextlib import closing
 
 import pytest
+from support.marked_results import write_policy, write_result
 
 from k8sedu.homework.marking.results import FORMAT, HandMark, Late, ResultError, as_json
 from k8sedu.homework.record.attempts import choose_attempt
@@ -43,20 +44,23 @@ def list_points(store):
 def write_older_file(store, latest, *history):
     store.folder.mkdir(exist_ok=True)
     data = {"format": FORMAT, "result": as_json(latest), "history": list(map(as_json, history))}
-    store.path(latest.student).write_text(json.dumps(data))
+    (store.folder / f"{latest.student}.json").write_text(json.dumps(data))
 
 
 def test_a_written_result_keeps_every_part_of_its_points(store):
     """Only a penalty that no rule explains is kept as it is. Marks can be taken away again."""
     plain = make_result(submission="a", flags=(Remark("another edition", Kind.OTHER_EDITION),))
-    assert store.write(plain) == plain
+    assert write_result(store, plain) == plain
     assert store.facts.policy.stored_penalties == ()
     marked = with_override(with_answer(plain, points=2))
-    assert store.write(marked._replace(late=Late(60, 0.5), bonus=HandMark(1, "talk"))).points == 7
+    assert (
+        write_result(store, marked._replace(late=Late(60, 0.5), bonus=HandMark(1, "talk"))).points
+        == 7
+    )
     assert "as an earlier release has stored it" in "".join(
         explain_grade(store.facts, store.grades()[0])
     )
-    assert store.write(plain).points == 6
+    assert write_result(store, plain).points == 6
 
 
 @pytest.mark.parametrize(
@@ -64,34 +68,21 @@ def test_a_written_result_keeps_every_part_of_its_points(store):
 )
 def test_a_refused_result_has_either_no_file_or_a_damaged_one(store, digest, fault, damage):
     """The next download must recognize it as the same attempt."""
-    store.write(make_result(status="refused", submission=digest, notes=("bad",)))
+    write_result(store, make_result(status="refused", submission=digest, notes=("bad",)))
     attempt = choose_attempt(store.facts, "ada")
     assert (attempt.fault, attempt.damage) == (fault, damage)
 
 
 def test_the_first_members_written_points_are_those_of_the_group(store):
-    """Other points of a later member are personal. Groups stay until others are named."""
+    """Other points of a later member are personal."""
     results = [make_result(student, group=TEAM["team"]) for student in TEAM["team"]]
-    store.write_class("quorum", results, groups=TEAM)
-    store.write_class("quorum", results, rule={"zone": "UTC"})
+    write_policy(store, results, groups=TEAM, options={"zone": "UTC"})
     assert (store.groups, store.rule) == (TEAM, {"zone": "UTC"})
-    store.write(with_answer(results[0], points=3))
-    store.write(with_answer(results[1], points=1))
+    write_result(store, with_answer(results[0], points=3))
+    write_result(store, with_answer(results[1], points=1))
     with store.transaction() as facts:
         decide(facts, "ada", "why", 4, is_for_group=True)
     assert list_points(store) == [10, 7]
-
-
-def test_a_programs_mark_for_everyone_changes_no_stored_result(store):
-    """It is for later submissions. A result that is written without it does not get it."""
-    store.write(make_result("bob"))
-    store.set_for_everyone("q1", TYPO)
-    with store.transaction() as facts:
-        add_graded(facts)
-    store.write(make_result("cleo"))
-    assert list_points(store) == [10, 6, 6]
-    store.set_for_everyone("q1", None)
-    assert (list_points(store), store.for_everyone) == ([10, 6, 6], {})
 
 
 @pytest.mark.parametrize("latest", [{"answer": "No idea."}, {"status": "refused", "questions": ()}])
@@ -141,7 +132,7 @@ def test_an_unchanged_copy_is_neither_recorded_nor_written_again(store):
 def test_a_damaged_record_is_refused(store, statement, damage):
     """A sound one returns the pictures of an answer."""
     result = with_answer(make_result(), pictures=(("sketch.png", "QUJD"),))
-    store.write(result)
+    write_result(store, result)
     assert Store(store.folder).latest() == [result]
     with closing(sqlite3.connect(store.folder / DATABASE_FILE, isolation_level=None)) as database:
         database.execute(statement)
@@ -152,4 +143,4 @@ def test_a_damaged_record_is_refused(store, statement, damage):
 def test_a_written_mark_replaces_one_with_other_points_or_another_reason(store):
     """Only its author and its time do not matter."""
     for bonus in (HandMark(1, "talk"), HandMark(2, "talk"), HandMark(2, "quiz")):
-        assert store.write(make_result(bonus=bonus)).bonus == bonus
+        assert write_result(store, make_result(bonus=bonus)).bonus == bonus

@@ -10,7 +10,7 @@ from typing import Any
 
 import openpyxl
 import pytest
-from support.marked_results import with_hands
+from support.marked_results import with_hands, write_policy, write_result
 
 from k8sedu.homework.marking.results import HandMark, Result
 from k8sedu.homework.record.store import Store
@@ -36,7 +36,7 @@ def class_of(folder: Path, answered: Result, *students: str) -> Store:
     """Return a class with the same answers."""
     store = Store(folder / "results")
     for student in students:
-        store.write(answered._replace(student=student))
+        write_result(store, answered._replace(student=student))
     return store
 
 
@@ -118,7 +118,9 @@ def test_a_table_of_ones_own_is_read(tmp_path: Path, answered: Result, text: str
     different language.
     """
     store = class_of(tmp_path, answered, "ada")
-    store.write_class("raft", store.all(), [Student("ada", "Ada Lovelace")])
+    write_policy(
+        store, store.all(), assignment="raft", class_list=(Student("ada", "Ada Lovelace"),)
+    )
     import_manual_points(text, store)
     assert given(store) == {"ada": 2}
 
