@@ -15,9 +15,10 @@ import ast
 import inspect
 import json
 import sys
+from annotationlib import Format, get_annotations
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from types import ModuleType
 from typing import Any, NamedTuple
@@ -87,9 +88,10 @@ class _Source(str):
 def _signature(function: Any, skip: int) -> str:
     """Return a signature without annotations, or nothing if Python cannot determine it."""
     try:
-        parameters = list(inspect.signature(function).parameters.values())
+        signature = inspect.signature(function, annotation_format=Format.STRING)
     except TypeError, ValueError:
         return ""
+    parameters = list(signature.parameters.values())
     if skip and parameters and parameters[0].kind != inspect.Parameter.VAR_POSITIONAL:
         del parameters[0]
     plain = [
@@ -172,9 +174,11 @@ def list_public_entries() -> Iterator[Entry]:
         yield Entry(COMMANDS, name, "command", flags)
     for path in api.modules():
         values = api.members(path)
+        classes = {name: value for name, value in values.items() if inspect.isclass(value)}
+        listed = {name: api.listed_members(cls) for name, cls in classes.items()}
         for entry in entries_of(path, values):
             name, _, member = entry.name.partition(".")
-            if not member or member in api.listed_members(values[name]):
+            if not member or member in listed[name]:
                 yield entry
 
 
@@ -189,15 +193,18 @@ def _is_foreign(value: Any, package: str) -> bool:
     return str(value.__module__).partition(".")[0] != package
 
 
+_parse_source = cache(ast.parse)
+
+
 def _members(cls: type) -> set[str]:
     """Return the methods, properties and fields of a class, and the attributes that it sets."""
     package = cls.__module__.partition(".")[0]
     own = [base for base in cls.__mro__ if base.__module__.partition(".")[0] == package]
-    names = {name for base in own for name in (*vars(base), *inspect.get_annotations(base))}
-    source = Path(inspect.getfile(cls)).read_text(encoding="utf-8")
+    names = {name for base in own for name in vars(base)}
+    names |= {name for base in own for name in get_annotations(base, format=Format.STRING)}
     names |= {
         node.attr
-        for statement in ast.parse(source).body
+        for statement in _parse_source(Path(inspect.getfile(cls)).read_text(encoding="utf-8")).body
         if isinstance(statement, ast.ClassDef) and statement.name == cls.__name__
         for node in ast.walk(statement)
         if isinstance(node, ast.Attribute)
