@@ -211,9 +211,6 @@ SHORT_PATHS = {CORE: CORE_SUBJECTS, WORKLOADS: WORKLOAD_SUBJECTS}
 ALL_PATHS = (*SHORT_PATHS, *PATHS)
 """The paths from which a reader chooses. The first is the default."""
 
-KUBERNETES_LESSON_NUMBERS = tuple(lesson.number for part in KUBERNETES for lesson in part.lessons)
-"""The numbers of the lessons about Kubernetes."""
-
 
 def parts_of(path: Path) -> list[Part]:
     """Return the parts in the order of a path.

@@ -43,8 +43,6 @@ from k8sedu.sim.settings import expect as expect  # noqa: PLC0414 (exported from
 from k8sedu.trace import Frozen
 from k8sedu.trace.scalars import DurationRange
 
-SERVERS_MAX = SERVERS.most
-
 
 class ClientsError(K8sEduError, ValueError):
     """The settings of clients are not valid."""

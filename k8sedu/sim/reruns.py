@@ -21,20 +21,20 @@ import warnings
 from collections.abc import Callable, Iterable
 from itertools import zip_longest
 from pathlib import Path
-from typing import Any, NamedTuple, Protocol, SupportsIndex, cast
+from typing import Any, NamedTuple, Protocol, cast
 
 from k8sedu.errors import warn_user
 from k8sedu.host.memory_guard import limit_run_memory
 from k8sedu.loading.suggestions import expected
 from k8sedu.sim.checkpoints import Checkpoints
-from k8sedu.sim.durations import covering_ms, read_duration_ms
+from k8sedu.sim.durations import covering_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario, SimulationError, read
 from k8sedu.sim.settings import SettingWarning, UnknownParameterError, read_seed, read_value
-from k8sedu.trace import Step, Trace, TraceStepError
+from k8sedu.trace import Step, Trace
 from k8sedu.trace.moments import format_exact_time
-from k8sedu.trace.scalars import Duration, Integer
+from k8sedu.trace.scalars import Integer
 from k8sedu.trace.violations import warn_of_violation
 
 WORDING = {
@@ -144,45 +144,6 @@ class Reruns(NamedTuple):
                 SettingWarning,
             )
         return self._continue_run(trace, parameters, future_us)
-
-    def fork(
-        self,
-        trace: Trace,
-        step: SupportsIndex | Step,
-        faults: OneOrMoreFaults = (),
-        *,
-        duration_ms: Duration | None = None,
-    ) -> Trace:
-        """Repeat a run with different faults after this step. Everything up to the time of the step
-        stays identical.
-
-        Later faults of the original run are dropped.
-
-        >>> from k8sedu import raft
-        >>> trace = raft.simulate(size=3, seed=7, duration_ms=800)
-        >>> other = raft.sim.RERUNS.fork(trace, trace.at_ms(500), ["at 600 crash n1"])
-        >>> trace.fork_point(other) > trace.at_ms(500).index
-        True
-
-        Raises:
-            SimulationError, FaultError: the step does not exist, or an added fault is before it or
-                not valid for this run.
-            DifferentPastError: this release does not reproduce the run up to the step.
-        """
-        old = self.parameters_of(trace)
-        try:
-            at_us = trace.step(step).time_us
-        except TraceStepError as error:
-            raise SimulationError(str(error)) from None
-        new_faults = read_faults(faults, self.system, start_us=at_us)
-        self._check_not_before(new_faults, at_us)
-        old_faults = tuple(fault for fault in old.faults if fault.at_us <= at_us)
-        duration_ms = read_duration_ms(duration_ms)
-        duration_us = old.duration_us if duration_ms is None else round(duration_ms * 1000)
-        parameters = old._replace(faults=old_faults + new_faults, duration_us=duration_us).checked()
-        # The steps at `at_us` belong to the past, unless a new fault happens at that very time.
-        future_us = min([at_us + 1, *(fault.at_us for fault in new_faults)])
-        return _warn_if_stopped(self._continue_run(trace, parameters, future_us))
 
     def rerun(self, trace: Trace, *, seed: Integer | None = None, **changes: Any) -> Trace:
         """Repeat a run from the beginning with changed parameters, named as in `Parameters`.

@@ -556,11 +556,6 @@ def _convert_prose(cell: Cell, html: str) -> Piece:
     )
 
 
-def plain_paragraph(html: str) -> str:
-    """Return a line of HTML without the paragraph around it."""
-    return html.strip().removeprefix("<p>").removesuffix("</p>")
-
-
 def _estimate_text_height(html: str) -> float:
     """Return the estimated height of prose, in lines of a slide."""
     html = re.sub(r"(?s)<(script|style)\b.*?</\1>", "", html)

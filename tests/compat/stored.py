@@ -15,6 +15,8 @@ FOLDERS = sorted(
 )
 RELEASES = [folder for folder in FOLDERS if (folder / "editions.txt").is_file()]
 """The folders without that of the coming release, which has only its new formats so far."""
+REQUESTED: set[Path] = set()
+"""All files that tests have asked for; see `test_folders.py`."""
 
 
 def stored(pattern: str) -> list[Path]:

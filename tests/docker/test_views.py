@@ -11,7 +11,7 @@ from k8sedu import Say, docker
 from k8sedu.docker.views.charts import address_timeline, growth_chart, port_table
 from k8sedu.docker.views.charts import growth as docker_growth
 from k8sedu.docker.views.film import PortsError, film
-from k8sedu.docker.views.layout import CONTAINERS, HEIGHT, ROWS, WIDTH
+from k8sedu.docker.views.layout import CONTAINERS, PAGE, ROWS
 from k8sedu.docker.views.moments import assign_stable_slots
 from k8sedu.stage import walk_through
 from k8sedu.stage.scenes.scene import walk
@@ -43,8 +43,8 @@ def test_every_scene_is_whole_and_inside_its_paper(crowd: Trace) -> None:
         frame.scene.check()
         for shape in walk(frame.scene.shapes):
             if isinstance(shape, Rect):
-                assert 0 <= float(shape.x) <= WIDTH - float(shape.w)  # type: ignore[arg-type]  # nothing here is a ramp
-                assert 0 <= float(shape.y) <= HEIGHT - float(shape.h)  # type: ignore[arg-type]  # nothing here is a ramp
+                assert 0 <= float(shape.x) <= PAGE.width - float(shape.w)  # type: ignore[arg-type]  # nothing here is a ramp
+                assert 0 <= float(shape.y) <= PAGE.height - float(shape.h)  # type: ignore[arg-type]  # nothing here is a ramp
             if isinstance(shape, Label):
                 assert shape.size >= 12
 

@@ -16,7 +16,6 @@ from k8sedu import etcd, kube, mesos, workload
 from k8sedu.docker.views.charts import address_timeline
 from k8sedu.etcd.views.lease.charts import lease_timeline
 from k8sedu.etcd.views.term_revision.timelines import watch_lanes
-from k8sedu.kube.proxy.views.failover import failover_timeline
 from k8sedu.kube.views.cluster.charts import pod_timeline, rollout_timeline
 from k8sedu.kube.views.ordinal_charts import ordinal_timeline
 from k8sedu.kube.views.work_charts import job_timeline, node_timeline
@@ -87,7 +86,7 @@ CHARTS = {
     "daemons": (runs.of_workloads, node_timeline),
     "jobs": (runs.of_workloads, job_timeline),
     "autoscaler": (runs.of_autoscaler, kube.views.scaling_timeline),
-    "failover": (runs.of_proxy, failover_timeline),
+    "failover": (runs.of_proxy, lambda run, **more: run.plot("failover", **more)),
 }
 SHARE = re.compile(r"(?<![\d.,])(\d+) of (\d+)(?![\d.]|,\d|\s?[A-Z%])")
 NAME = re.compile(r"\b(?:[nmb]\d+|node-\d+|etcd-\d+|manager-\d+|web-[a-z\d-]+\b(?![-…]))\b")
@@ -129,7 +128,8 @@ def test_a_chart_marks_every_fault_and_leader_legibly(name, seed):
     try:
         ax.figure.draw_without_rendering()
         marks = {tuple(str(artist.get_gid()).split("/")[:2]) for artist in ax.figure.findobj()}
-        start_us, end_us = ax.get_xlim()
+        unit_us = 1e6 if name == "failover" else 1
+        start_us, end_us = (x * unit_us for x in ax.get_xlim())
         wanted = [("fault", time_us) for time_us in _faults_us(run)]
         wanted += [("leader", step.time_us) for step in run if step.kind in LEADERS]
         missing = [

@@ -46,10 +46,10 @@ def test_a_saved_run_is_continued_only_as_far_as_it_is_reproduced() -> None:
     trace = stored("0.1.0", "etcd")
     refusal = r"cannot be continued: .* step 6 \(receive_client_request at 447.12 ms\)"
     with pytest.raises(DifferentPastError, match=refusal):
-        etcd.sim.RERUNS.fork(trace, 6, duration_ms=600)
+        trace.fork(at=448, duration=600)
     with pytest.raises(DifferentPastError, match=refusal):
         etcd.rerun(trace, duration_us=9_500_000)
-    assert trace.fork_point(etcd.sim.RERUNS.fork(trace, 5, duration_ms=600)) == 6
+    assert trace.fork_point(trace.fork(at=trace[6], duration=600)) == 6
 
 
 def test_repeating_a_run_warns_if_the_result_differs() -> None:
@@ -63,9 +63,9 @@ def test_only_the_stored_details_are_compared() -> None:
     """A release may record more about a step, but not something else."""
     trace = raft.simulate(size=3, seed=7, duration_ms=400)
     step = trace.where("become_leader")[0]
-    assert raft.sim.RERUNS.fork(edited(trace, step.index, detail=Frozen()), -1) == trace
+    assert edited(trace, step.index, detail=Frozen()).fork() == trace
     with pytest.raises(DifferentPastError):
-        raft.sim.RERUNS.fork(edited(trace, step.index, detail=Frozen(step.detail, term=9)), -1)
+        edited(trace, step.index, detail=Frozen(step.detail, term=9)).fork()
 
 
 def test_a_run_without_checks_is_forked_after_its_violation() -> None:
@@ -76,7 +76,7 @@ def test_a_run_without_checks_is_forked_after_its_violation() -> None:
     checked = raft.simulate(**settings)
     unchecked = raft.simulate(**settings, check=False)
     assert checked[-1].kind == "violation"
-    assert raft.sim.RERUNS.fork(unchecked, -1) == unchecked
+    assert unchecked.fork() == unchecked
 
 
 def test_a_lab_refuses_an_action_that_would_change_the_past() -> None:
@@ -109,7 +109,7 @@ def test_a_run_of_another_kind_is_refused_in_a_sentence() -> None:
     """A counterexample of the search has no settings to simulate, and neither has a store's run."""
     found = stored("0.1.0", "raft-violation")
     with pytest.raises(SimulationError, match="can be played but not continued"):
-        raft.sim.RERUNS.fork(found, 3)
+        found.fork()
     with pytest.raises(SimulationError, match="can be played but not continued"):
         raft.lab(trace=found)
     with pytest.raises(SimulationError, match="got a run of 'etcd-store', expected"):

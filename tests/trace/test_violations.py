@@ -25,7 +25,7 @@ def simulate(script: str = "", **settings: bool) -> Trace:
     [
         lambda: simulate(POWER_CUT),
         lambda: simulate().fork(POWER_CUT),
-        lambda: raft.sim.RERUNS.fork(run := simulate(), run.at_ms(150), POWER_CUT),
+        lambda: simulate().fork(POWER_CUT, at=150),
         lambda: raft.sim.rerun(simulate(POWER_CUT, check=False), seed=2),
         lambda: raft.run_scenario(raft.scenario_of(simulate(POWER_CUT, check=False))),
         lambda: etcd.simulate(RECOVERY),

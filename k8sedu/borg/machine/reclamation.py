@@ -83,12 +83,3 @@ def _next_amount(limit: int, reservation: int, usage: int, estimation: Estimatio
         return target
     step = (reservation - target) * estimation.decay_percent // 100
     return reservation - max(step, 1)
-
-
-def reclaimable_amounts(limit: Vector, reservation: Vector) -> Vector:
-    """Return the part of a task's limit that non-prod tasks may use.
-
-    >>> reclaimable_amounts((4000, 8, 0, 0, 0), (1500, 8, 0, 0, 0))
-    (2500, 0, 0, 0, 0)
-    """
-    return tuple(maximum - estimate for maximum, estimate in zip(limit, reservation, strict=True))

@@ -36,8 +36,6 @@ from k8sedu.trace import Frozen
 from k8sedu.workload import reasons
 from k8sedu.workload.sim import reasons_of
 
-NEWS_MAX = 100_000
-
 
 class Listener(Protocol):
     """The receiver of the scheduler's events, which sends its decisions to the master."""

@@ -464,14 +464,6 @@ def _use_sandbox(options: dict[str, Any]) -> None:
         click.echo(f"sandbox: {name}", err=True)
 
 
-def expect_sandbox(*, unsandboxed: bool) -> None:
-    """Raise an error before grading starts if there is no sandbox, unless `unsandboxed` is set."""
-    from k8sedu.homework import sandbox
-
-    if not unsandboxed:
-        sandbox.require_sandbox()
-
-
 @contextmanager
 def _connect_to_dask(address: str | None) -> Iterator[Executor | None]:
     """Yield Dask's executor for a cluster, or None to use processes on this machine."""

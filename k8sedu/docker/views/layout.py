@@ -15,8 +15,6 @@ from typing import NamedTuple
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form
 
-WIDTH = PAGE.width
-HEIGHT = PAGE.height
 ROWS = 9
 CONTAINERS = 12
 """The largest paper, and the numbers of table rows and of containers for which it has room."""
@@ -151,11 +149,6 @@ def container_boxes(places: Mapping[str, int], layout: Layout = LARGE_LAYOUT) ->
 def find_entrance(container: Box) -> float:
     """Return the height at which lines meet a container. There is room for a reply below them."""
     return container.y + max(container.h - 30, 8)
-
-
-def row_middle(line: int) -> float:
-    """Return the vertical center of a table line on a page."""
-    return LARGE_LAYOUT.locate_row(line).level
 
 
 def bring_into_view(slots: Mapping[str, int], names: list[str], room: int) -> dict[str, int]:

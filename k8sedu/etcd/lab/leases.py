@@ -419,13 +419,6 @@ def simulate_lease_plan(faults: tuple[str, ...], *, size: int = 3, seed: int = 0
     )
 
 
-def fork_with_faults(trace: Trace, here_us: int, faults: list[Fault]) -> Trace:
-    """Fork a run at the given time, and add these faults."""
-    fork_step = trace.at(here_us)._replace(time_us=here_us)
-    duration_ms = max(trace.parameters["duration_us"], here_us + FUTURE_MS * 1000) / 1000
-    return RERUNS.fork(trace, fork_step, faults, duration_ms=duration_ms)
-
-
 def leader_at(trace: Trace, now_ms: float) -> str:
     """Return the leader at a given time.
 

@@ -20,11 +20,8 @@ from typing import TYPE_CHECKING, Any
 
 from k8sedu.etcd.api import Text, to_bytes
 from k8sedu.etcd.frames import readable, store_frame, written_frame
-from k8sedu.etcd.run_frames import EtcdClientFrame, MemberFrame
 from k8sedu.etcd.store.hashkv import hash_after
-from k8sedu.raft.frames import NodeFrame
 from k8sedu.trace import Frozen
-from k8sedu.trace.declarations import meanings
 
 if TYPE_CHECKING:
     from k8sedu.etcd.store.mvcc import Store
@@ -34,11 +31,6 @@ RECORDS_MAX = 400
 each step would be too expensive.
 """
 
-MEMBER_FIELDS = meanings(MemberFrame, without=NodeFrame)
-"""The fields of a member's frame, besides those of a Raft server."""
-
-CLIENT_FIELDS = meanings(EtcdClientFrame)
-"""The fields of a client in a frame."""
 
 STEPS = {
     "put": "a member applied a put: key, value, lease",

@@ -142,14 +142,6 @@ class Leadership(NamedTuple):
         is_known = index < len(self.reigns) and self.reigns[index].term == term
         return self.reigns[index].role if is_known else "grey"
 
-    def renumber_elections(self, time_us: int) -> Leadership:
-        """Return the same leadership, in which the leader at a time has won the first election."""
-        earlier_elections = max(self.at(time_us).elections - 1, 0)
-        reigns = (
-            reign._replace(elections=reign.elections - earlier_elections) for reign in self.reigns
-        )
-        return self._replace(reigns=tuple(reigns))
-
     def _find_reign_index(self, time_us: float) -> int:
         return max(bisect_right(self.reigns, time_us, key=_BY_START) - 1, 0)
 

@@ -45,8 +45,6 @@ MEMORIZED_ANSWERS = Words(
     "is right only for the questions shown in the notebook, so this one does not count",
     "只答对了笔记本里写出的问题，所以这一项不算",
 )
-UNEARNED = frozenset((*IGNORES_ARGUMENTS, *MEMORIZED_ANSWERS))
-"""The messages for right answers that earn no points, in all languages."""
 
 
 class ObservedAnswer(NamedTuple):

@@ -9,7 +9,7 @@ because a student's own text may follow it.
 
 import re
 
-from k8sedu.homework.remarks import Kind, kind_of
+from k8sedu.homework.remarks import Kind
 
 WORDINGS = {
     Kind.UNANSWERED: ("is not answered yet", "尚未作答"),
@@ -52,8 +52,3 @@ def infer_kind(text: str) -> Kind:
         if pattern.fullmatch(text):
             return kind
     return Kind.OTHER
-
-
-def is_timeout(fault: str) -> bool:
-    """Return True for a timeout. Programs for earlier releases may pass plain text."""
-    return Kind.TIMEOUT in (kind_of(fault), infer_kind(fault))

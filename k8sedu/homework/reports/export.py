@@ -42,22 +42,6 @@ class ExportError(K8sEduError, ValueError):
     """Results that cannot be exported to a platform."""
 
 
-def select_final_results(results: Iterable[Result], *, open_as_zero: bool) -> list[Result]:
-    """Return the settled results if every answer has been graded.
-
-    Raises:
-        ExportError: an answer has no points yet, and `open_as_zero` is not set.
-    """
-    all_results = list(results)
-    expect_written_points(all_results, open_as_zero=open_as_zero)
-    failed_ids = [result.student for result in all_results if result.status == "failed"]
-    if failed_ids:
-        raise ExportError(
-            f"the grader failed for {', '.join(failed_ids[:3])}; run grade again, or grade them by hand"
-        )
-    return [result for result in all_results if not result.unsettled]
-
-
 def expect_written_points(results: Iterable[Result], *, open_as_zero: bool) -> None:
     """Raise an ExportError if a written answer has no points yet, unless it may count as zero."""
     waiting = [result.student for result in results if result.open]

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment import notebook as nb
-from k8sedu.homework.remarks import Kind, Remark, kind_of
+from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.submissions.folder_entries import (
     Entry,
     FoundNotebook,
@@ -333,23 +333,6 @@ def add_platform_times(
         submitted = submission.submitted or read_written(student.submitted, zone)
         remarks = (*submission.remarks, DRAFT) if student.is_draft else submission.remarks
         timed.append(submission._replace(submitted=submitted, remarks=remarks))
-    return timed
-
-
-def add_manual_times(
-    submissions: Iterable[Submission], times: Mapping[str, datetime]
-) -> list[Submission]:
-    """Add submission times that the grader has looked up."""
-    timed = []
-    for submission in submissions:
-        members = (submission.student, *submission.group) if submission.path else ()
-        submitted = next((times[student] for student in members if student in times), None)
-        remarks = tuple(
-            remark for remark in submission.remarks if kind_of(remark) is not Kind.LATE_WITHOUT_TIME
-        )
-        timed.append(
-            submission._replace(submitted=submitted, remarks=remarks) if submitted else submission
-        )
     return timed
 
 

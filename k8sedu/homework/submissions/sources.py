@@ -22,7 +22,6 @@ from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.assignment.released_by import has_current_questions, list_unversioned_editions
 from k8sedu.homework.submissions.kept_notebooks import find_kept_notebook
 from k8sedu.homework.submissions.owners import Owner
-from k8sedu.homework.submissions.roster import Submission
 
 MAX_SAMPLED_SUBMISSIONS = 9
 """The number of submissions that are checked to find a class's edition."""
@@ -105,15 +104,6 @@ def translation(path: Path, language: str) -> Path:
     folder = path.parent.parent if path.parent.name == "zh" else path.parent
     chinese = folder / "zh" / path.name
     return chinese if language == "zh" and chinese.is_file() else folder / path.name
-
-
-def find_for_submissions(submissions: Iterable[Submission]) -> Path:
-    """Return the course's own assignment to which most of these submissions belong.
-
-    Raises:
-        AssignmentError: the course has no such assignment.
-    """
-    return find_for_owners(submission.owner for submission in submissions)
 
 
 def find_for_owners(

@@ -26,9 +26,6 @@ from k8sedu.kube.apiserver.admission_plugins.pods import add_default_tolerations
 from k8sedu.kube.validation.defaults import FIRST_STATUS, with_defaults
 from k8sedu.kube.validation.job_rules import generated_labels
 
-Document = dict[str, Any]
-
-
 BORN_WITH_STATUS = {"Node"}
 """Kinds that are created with a status: a kubelet registers its node together with its capacity."""
 TEMPLATE_GENERATION = "deprecated.daemonset.template.generation"

@@ -21,7 +21,6 @@ from typing import Any, Literal, NamedTuple
 
 from k8sedu.etcd.api import Event, WatchCreateRequest, prefix_end
 from k8sedu.kube.api.errors import ApiError, ExpiredError, InternalError
-from k8sedu.kube.api.fields import Value
 from k8sedu.kube.api.kinds import registry_key
 from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta
 from k8sedu.kube.apiserver.selection import Selection
@@ -257,17 +256,3 @@ def bookmark(cls: type[ApiObject], revision: int, *, ends_initial: bool = False)
     if ends_initial:
         meta = meta.evolve(annotations={INITIAL_EVENTS_END: "true"})
     return WatchEvent("BOOKMARK", cls(metadata=meta))
-
-
-def serialize_watch_event(event: WatchEvent) -> dict[str, Any]:
-    """Return an event as the line of JSON that a client receives.
-
-    >>> from k8sedu.kube.api.objects import Node
-    >>> serialize_watch_event(bookmark(Node, 7))
-    {'type': 'BOOKMARK', 'object': {'apiVersion': 'v1', 'kind': 'Node', 'metadata':
-    {'resourceVersion': '7'}}}
-    """
-    return {
-        "type": event.type,
-        "object": event.object.document() if isinstance(event.object, Value) else event.object,
-    }

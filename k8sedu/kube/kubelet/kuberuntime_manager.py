@@ -10,13 +10,12 @@ from random import Random
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.controllers.runtime.backoff import Backoff
 from k8sedu.kube.kubelet.actions import Verdict, next_actions
-from k8sedu.kube.kubelet.ephemeral import all_containers
 from k8sedu.kube.kubelet.image_manager import ImageManager
 from k8sedu.kube.kubelet.mounting import Mounting, is_held_up
 from k8sedu.kube.kubelet.observed import ContainerRecord, Observed
 from k8sedu.kube.kubelet.records import Call
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
-from k8sedu.kube.kubelet.syncing import Sync, backoff_key
+from k8sedu.kube.kubelet.syncing import Sync
 
 
 class KubeRuntimeManager:
@@ -66,15 +65,3 @@ class KubeRuntimeManager:
         for record in records:
             self.runtime.remove(record.id)
         return [Call("RemoveContainer", record.name, record.restart_count) for record in records]
-
-    def waits_until(self, pod: Pod, name: str, now_ms: int) -> int | None:
-        """Return the time when the back-off of a container or of its image ends, or None if it is
-        not in back-off.
-        """
-        container = next(container for container in all_containers(pod) if container.name == name)
-        record = self.runtime.seen.find(name)
-        if record is None or record.state != "exited":
-            return self.images.until_ms(container.image, now_ms)
-        return self.backoff.until_ms(
-            backoff_key(container), failed_ms=record.finished_ms, now_ms=now_ms
-        )

@@ -11,7 +11,7 @@ Source: kubernetes 1.30, pkg/proxy/servicechangetracker.go, endpointschangetrack
 endpointslicecache.go; conntrack/cleanup.go.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
@@ -261,10 +261,3 @@ def _find_stale_endpoints(before: Backends, after: Backends) -> Iterator[StaleEn
 
 def _has_serving_backend(backends: Backends, name: ServicePortName) -> bool:
     return any(backend.is_serving for backend in backends.get(name, ()))
-
-
-def track_objects(objects: Iterable[ApiObject], settings: ProxySettings) -> ChangeTracker:
-    """Return a new tracker that contains these objects."""
-    tracker = ChangeTracker(settings)
-    tracker.put(*objects)
-    return tracker

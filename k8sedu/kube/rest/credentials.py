@@ -22,7 +22,6 @@ from k8sedu.kube.apiserver.rbac import User, service_account_groups
 from k8sedu.kube.controllers.service_accounts import (
     ACCOUNT_NAME,
     ACCOUNT_UID,
-    TOKEN_TYPE,
     account_of,
 )
 from k8sedu.kube.rest.certificates import (
@@ -43,7 +42,6 @@ _DECADE_MS = 10 * YEAR_S * 1000
 _BACKDATE_MS = 300_000
 """A requested certificate is valid this long before its issue, in case a clock is slow."""
 ACCOUNT = ACCOUNT_NAME
-ACCOUNT_TOKEN = TOKEN_TYPE
 BOUND_KINDS: Mapping[str, type[ApiObject]] = {"pod": Pod, "secret": Secret, "node": Node}
 """Claim → the kind of object to which a token can be bound."""
 EXTENDED_S = 3_607

@@ -122,13 +122,3 @@ def scheduled_event(pod: Pod, node: str) -> Notice:
         "Binding",
         f"Successfully assigned {pod.namespace}/{pod.name} to {node}",
     )
-
-
-def preempted_event(preemptor: Pod, node: str) -> Notice:
-    """Return the event of a victim. Since 1.26 it names the preempting Pod by its UID."""
-    return Notice(
-        "Normal",
-        "Preempted",
-        "Preempting",
-        f"Preempted by pod {preemptor.metadata.uid} on node {node}",
-    )

@@ -75,10 +75,6 @@ class ScalingRun(NamedTuple):
         """The total number of lost requests."""
         return sum(moment.lost for moment in self.moments)
 
-    def lost_until(self, time_us: int) -> int:
-        """Return the number of requests lost until this time."""
-        return sum(moment.lost for moment in self.moments if moment.time_us <= time_us)
-
     @property
     def slowest_us(self) -> int:
         """The longest response time in the run."""

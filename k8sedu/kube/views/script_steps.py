@@ -14,7 +14,7 @@ from k8sedu.sim.kinds import Kind, Kinds, fill_caption
 from k8sedu.sim.outcomes import name_outcome, no_effect
 from k8sedu.sim.vocabulary import vocabulary_of
 from k8sedu.stage.scenes.text_metrics import fit, widest
-from k8sedu.trace import Frozen, Step, Trace
+from k8sedu.trace import Frozen, Step
 from k8sedu.trace.script import NO_EFFECT, LineRecord, Script
 
 SCRIPT_STEPS = ("command", "fault")
@@ -119,12 +119,6 @@ def read_script_step(script: Script, step: Step) -> ScriptStep:
     outcomes = ((step.time_us, no_effect("unchanged")),)
     idle_end = line._replace(text=f"{kind.name} {step.actor}", outcomes=outcomes)
     return ScriptStep(step, kind, line.arguments, idle_end)
-
-
-def list_effective_faults(run: Trace) -> list[ScriptStep]:
-    """Return the faults and recoveries that have changed something."""
-    faults = (read_script_step(run.script, step) for step in run.where("fault"))
-    return [fault for fault in faults if not fault.futile_line]
 
 
 def name_target(target: str) -> Words:

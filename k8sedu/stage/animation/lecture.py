@@ -12,7 +12,6 @@ Left out: layout. Each system places its own parts.
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import replace
 from itertools import pairwise
 from typing import Any
 
@@ -78,22 +77,6 @@ def _extract_bold_part(caption: str, period: str) -> str:
     if sentence[-1] not in "?？":
         sentence += period
     return f"**{sentence}**"
-
-
-def draw_arrival_scene(before: Scene, after: Scene, starts: dict[str, Place]) -> Scene:
-    """Return the picture between two steps: new parts already exist, but are still at their
-    starting positions. The player then moves them to their places, and changes the caption only
-    after that.
-    """
-    scene = picture([_move_to_start(shape, starts) for shape in after.shapes], before.caption)
-    return replace(scene, description=after.description)
-
-
-def _move_to_start(shape: Shape, starts: dict[str, Place]) -> Shape:
-    if shape.id not in starts or not isinstance(shape, Group):
-        return shape
-    x, y = starts[shape.id]
-    return Group(shape.id, x, y, shape.shapes, layer=shape.layer + 1, label=shape.label)
 
 
 # -- parts -----------------------------------------------------------------------------------------

@@ -8,7 +8,7 @@ Left out: a y scale. The rows differ in their units, so y runs from 0 to 1.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Literal, NamedTuple, Protocol
+from typing import NamedTuple, Protocol
 
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
@@ -54,8 +54,6 @@ class TimeScale(NamedTuple):
     end_us: int
     unit_us: int = SECOND_US
     """The unit of x. Some charts draw in microseconds; see `k8sedu.stage.signatures`."""
-    tick_unit: Literal["ms", "s"] = "ms"
-    """The unit of the ticks if x is in microseconds."""
 
     def x(self, time_us: float) -> float:
         """Return a time or a duration in units of x."""
@@ -72,7 +70,7 @@ class TimeScale(NamedTuple):
                 ax,
                 start_us=self.start_us,
                 end_us=self.end_us,
-                unit=self.tick_unit,
+                unit="ms",
                 language=language,
             )
         else:

@@ -31,8 +31,6 @@ CODE = '<div class="k8sedu-cell"'
 TRY_IT = re.compile(r"\s*#+ (.*\btry it\b|.*试一试|.*动手试)", re.IGNORECASE)
 """Headings of sections with suggestions for readers to try."""
 
-EXERCISE = re.compile(r"lessons\.task\(.*\bon=\"(\w+)\"\)", re.DOTALL)
-"""A task that checks a variable of the lesson. Only programs of earlier releases use this."""
 
 FILM_ONLY = Words(
     "This lab is shown as an animation, because it uses an object that exists only in the"

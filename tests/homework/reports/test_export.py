@@ -46,14 +46,12 @@ def test_gradescope_hides_the_names_and_faults_of_hidden_checks():
     ]
 
 
-def test_only_settled_grades_are_exported():
-    """An unread answer or a failure of the grader stops the whole export."""
-    results = [LATE, make_result("bob", unsettled=("q1 was not checked",))]
-    assert export.select_final_results(results, open_as_zero=True) == [LATE]
+def test_an_unread_answer_stops_the_export():
+    """It counts as zero only if the instructor says so."""
+    results = [LATE, make_result("bob")]
+    export.expect_written_points(results, open_as_zero=True)
     with pytest.raises(export.ExportError, match="ada and 1 more are not graded"):
-        export.select_final_results(results, open_as_zero=False)
-    with pytest.raises(export.ExportError, match="failed for ada"):
-        export.select_final_results([make_result(status="failed")], open_as_zero=True)
+        export.expect_written_points(results, open_as_zero=False)
 
 
 def test_results_get_the_ids_of_the_class_list():

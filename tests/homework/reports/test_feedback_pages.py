@@ -20,7 +20,6 @@ from k8sedu.homework.assignment.notebook import HIDDEN, SOLUTION, inside_region
 from k8sedu.homework.marking.results import Late, Result, as_json, from_json
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports import answer_pictures, disclosed, export, feedback, manual, similarity
-from k8sedu.homework.reports.export import ExportError
 from k8sedu.homework.reports.manual import ManualError
 from k8sedu.homework.reports.manual_import import import_manual_points
 from k8sedu.homework.submissions.roster import Student
@@ -393,15 +392,6 @@ def test_an_answer_that_is_meant_to_last_is_not_drawn(monkeypatch: pytest.Monkey
 
 
 # -- exports ---------------------------------------------------------------------------------------
-
-
-def test_open_answers_stop_an_export(ada: Result, bob: Result) -> None:
-    """With unmarked answers, there is no export, unless an option counts them as zero."""
-    with pytest.raises(ExportError, match="answers of ada are not graded yet"):
-        export.select_final_results([bob, ada], open_as_zero=False)
-    assert export.select_final_results([bob, ada], open_as_zero=True) == [bob, ada]
-    with pytest.raises(ExportError, match="the grader failed for ada"):
-        export.select_final_results([ada._replace(status="failed")], open_as_zero=True)
 
 
 def test_gradescope_takes_it(ada: Result) -> None:

@@ -1,12 +1,11 @@
 import gc
-import json
 from random import Random
 from typing import Any
 
 import pytest
 
 from k8sedu.kube.apiserver import ApiServer
-from k8sedu.kube.apiserver.watching import INITIAL_EVENTS_END, Link, Watch, serialize_watch_event
+from k8sedu.kube.apiserver.watching import INITIAL_EVENTS_END, Link, Watch
 
 
 def config_map(name: str, app: str = "web") -> dict[str, Any]:
@@ -162,11 +161,7 @@ def test_bookmarks(server: ApiServer) -> None:
     events = quiet.receive()
     assert [event.type for event in events] == ["ADDED", "BOOKMARK"]
     assert [event.type for event in deaf.receive()] == ["ADDED"]
-    assert json.loads(json.dumps(serialize_watch_event(events[1])))["object"] == {
-        "apiVersion": "v1",
-        "kind": "Node",
-        "metadata": {"resourceVersion": server.resource_version},
-    }
+    assert events[1].object.metadata.resource_version == server.resource_version
 
 
 def test_a_slow_reader_loses_nothing(server: ApiServer) -> None:

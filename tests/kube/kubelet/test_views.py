@@ -12,7 +12,7 @@ from k8sedu.kube.kubelet.views.beats import beats
 from k8sedu.kube.kubelet.views.captions import describe_beat
 from k8sedu.kube.kubelet.views.film import FilmError
 from k8sedu.kube.kubelet.views.film import film as kubelet_film
-from k8sedu.kube.kubelet.views.timeline import TimelineError, container_timeline
+from k8sedu.kube.kubelet.views.timeline import TimelineError
 from k8sedu.stage.plots.alternative_text import read_description
 from k8sedu.trace import Frozen, Trace
 
@@ -139,13 +139,13 @@ def test_most_of_what_a_kubelet_does_is_in_the_story() -> None:
 
 def test_a_timeline_has_a_lane_for_each_container() -> None:
     """The timeline can be restricted to one Pod; an unknown Pod is reported."""
-    ax = container_timeline(_run("story"), pod="web")
+    ax = _run("story").plot(pod="web")
     assert "web/app: hangs at 30 s, SIGTERM at 41 s" in read_description(ax)
     assert "cache" not in read_description(ax)
-    titled = container_timeline(_run("story"), title="Three Pods")
+    titled = _run("story").plot(title="Three Pods")
     assert titled.get_title(loc="left") == "Three Pods"
     with pytest.raises(TimelineError, match="got the Pod 'db', expected one of web, cache, batch"):
-        container_timeline(_run("story"), pod="db")
+        _run("story").plot(pod="db")
 
 
 def test_a_cpu_limit_is_seen_as_waiting() -> None:
@@ -160,7 +160,7 @@ def test_a_cpu_limit_is_seen_as_waiting() -> None:
 def test_requests_have_a_lane_of_their_own() -> None:
     """The lane counts the lost requests."""
     trace = _run("load and cable")
-    ax = container_timeline(trace)
+    ax = trace.plot()
     lost = sum(step.detail.lost for step in trace.where("requests"))
     assert f"requests to web: {lost} lost" in read_description(ax)
 
@@ -194,5 +194,5 @@ def test_the_title_of_a_chart_fits_its_run(
     """It says what is special in this run, and never the opposite of the picture."""
     manifest = "kind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: app, image: 'app:1'}]}"
     run = kubelet.simulate(f"apiVersion: v1\n{manifest}", behavior, faults=faults, duration_s=60)
-    chart = container_timeline(run, language="en")
+    chart = run.plot(language="en")
     assert chart.get_title(loc="left").replace("\n", " ").startswith(title)

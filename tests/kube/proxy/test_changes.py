@@ -5,10 +5,17 @@ import pytest
 
 from k8sedu.kube.api.objects import Endpoint, EndpointSlice, Node, ObjectMeta, Service
 from k8sedu.kube.api.objects.service import EndpointConditions, EndpointPort
-from k8sedu.kube.proxy.changes import ChangeTracker, stale_connections, track_objects
+from k8sedu.kube.proxy.changes import ChangeTracker, stale_connections
 from k8sedu.kube.proxy.ports import ServicePortName
 from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.kube.validation.defaults import with_defaults
+
+
+def track_objects(objects, settings: ProxySettings) -> ChangeTracker:
+    """Return a new tracker that contains these objects."""
+    tracker = ChangeTracker(settings)
+    tracker.put(*objects)
+    return tracker
 
 
 def service(name: str = "web", **spec: Any) -> Service:

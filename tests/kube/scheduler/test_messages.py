@@ -67,10 +67,4 @@ def test_the_three_events() -> None:
         "Binding",
         "Successfully assigned shop/web to n1",
     )
-    assert messages.preempted_event(pod, "n1") == (
-        "Normal",
-        "Preempted",
-        "Preempting",
-        "Preempted by pod u7 on node n1",
-    )
     assert messages.failed_scheduling("0/1 …")[:3] == ("Warning", "FailedScheduling", "Scheduling")

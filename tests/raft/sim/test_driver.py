@@ -126,17 +126,17 @@ def test_a_checkpoint_has_all_of_its_world_and_nothing_else(system: ModuleType) 
 
 def test_a_fault_that_changes_the_checks_starts_from_time_0() -> None:
     """With an unsafe disk, other invariants are checked during the whole run."""
-    trace = raft.sim.RERUNS.fork(opening(raft, 1), 50)
+    trace = (run := opening(raft, 1)).fork(at=run[50])
     faults = ["at 400 unsafe_disk n1 loses 2", "at 420 crash n1", "at 440 restart n1"]
-    forked = raft.sim.RERUNS.fork(trace, trace.at_ms(400), faults)
+    forked = trace.fork(faults, at=400)
     assert forked[1] is not trace[1]
     assert forked == from_the_start(raft, forked)
 
 
 def test_copies_of_a_run_are_compared_again() -> None:
     """A changed or pickled trace has no checkpoints, so a different past is still noticed."""
-    trace = raft.sim.RERUNS.fork(opening(raft, 1), 50)
+    trace = (run := opening(raft, 1)).fork(at=run[50])
     assert pickle.loads(pickle.dumps(trace)).resumption is None
     changed = replace(trace, steps=(trace[0], trace[1]._replace(actor="n9"), *trace[2:]))
     with pytest.raises(DifferentPastError):
-        raft.sim.RERUNS.fork(changed, -1)
+        changed.fork()

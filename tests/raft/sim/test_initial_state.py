@@ -50,7 +50,7 @@ def test_a_run_is_stored_and_repeated(text, tmp_path):
     assert raft.run_scenario(parse(raft.scenario_of(run).format())).digest() == run.digest()
     run.save(tmp_path / "run.jsonl")
     name = next(iter(run[0].frame.nodes))
-    other = raft.sim.RERUNS.fork(Trace.load(tmp_path / "run.jsonl"), 0, [f"at 300 crash {name}"])
+    other = Trace.load(tmp_path / "run.jsonl").fork(f"at 300 crash {name}", at=0)
     assert other.where("crash")[0].actor == name
 
 

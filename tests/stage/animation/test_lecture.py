@@ -3,26 +3,13 @@
 import pytest
 
 from k8sedu.language import Words
-from k8sedu.stage import Document, Frame, Group
+from k8sedu.stage import Document, Frame
 from k8sedu.stage.animation.lecture import (
-    draw_arrival_scene,
-    draw_value_box,
     lecture,
     picture,
     shorten_to_bold_part,
 )
 from k8sedu.stage.browser.encoding import encode
-
-
-def test_a_new_part_starts_where_it_comes_from() -> None:
-    """Between two steps, a copied value stands at its origin, under the old caption."""
-    box = draw_value_box("soup", (900, 300), 120, "soup", role="blue", is_settled=False)
-    between = draw_arrival_scene(
-        picture((), "before"), picture((box,), "after"), {"soup": (100, 300)}
-    )
-    copy = between.find("soup")
-    assert isinstance(copy, Group)
-    assert (copy.x, copy.y, between.caption) == (100, 300, "before")
 
 
 @pytest.mark.parametrize(

@@ -8,15 +8,11 @@ from matplotlib.axes import Axes
 
 from k8sedu import Trace, etcd, scheduler, service, workload
 from k8sedu.etcd.views.term_revision.timelines import watch_lanes
-from k8sedu.kube.proxy.views.failover import failover_timeline
 from k8sedu.kube.scheduler.builders import node, pod
-from k8sedu.kube.scheduler.views.waiting import queue_timeline
 
-OLDER = {
+IN_MICROSECONDS = {
     "watches": watch_lanes,
     "utilization": workload.views.utilisation_timeline,
-    "queue": queue_timeline,
-    "failover": failover_timeline,
 }
 
 
@@ -41,15 +37,15 @@ def list_xs(ax: Axes) -> list[float]:
     ]
 
 
-@pytest.mark.parametrize("view", OLDER)
+@pytest.mark.parametrize("view", IN_MICROSECONDS)
 def test_only_the_unit_differs(view: str) -> None:
     """The data of the artists are in seconds, too, not only the axis."""
     run = simulate_for(view)
-    expected = [us / 1e6 for us in list_xs(OLDER[view](run))]
+    expected = [us / 1e6 for us in list_xs(IN_MICROSECONDS[view](run))]
     assert list_xs(run.plot(view)) == pytest.approx(expected)
 
 
-@pytest.mark.parametrize("view", OLDER)
+@pytest.mark.parametrize("view", [*IN_MICROSECONDS, "queue", "failover"])
 def test_a_period_has_no_labels_outside_it(view: str) -> None:
     """Without an end, it lasts until the end of the run."""
     ax = simulate_for(view).plot(view, start="3s")

@@ -120,11 +120,6 @@ def _name_expiry(lease: int) -> Words:
     return say("The TTL of lease {n} has run out", "租约 {n} 的 TTL 已耗尽", n=lease)
 
 
-def describe_lease_state(moment: Moment) -> Words:
-    """Return a headline that describes the leases as they are."""
-    return _make_state_title(moment).text
-
-
 def _make_state_title(moment: Moment) -> Title:
     leases = moment.leases
     if not leases:

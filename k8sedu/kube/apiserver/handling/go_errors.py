@@ -21,17 +21,6 @@ READ_AS = {"intstr.IntOrString": "int32", "v1.Time": "string", "v1.MicroTime": "
 """Types with their own decoder → the type that the decoder expects."""
 
 
-def describe_wrong_type(kind: str, version: str, path: str, value: Any) -> str:
-    """Return the message for a value of the wrong type.
-
-    >>> describe_wrong_type("Deployment", "apps/v1", "spec.replicas", "two").partition("json: ")[2]
-    'cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32'
-    >>> describe_wrong_type("Pod", "v1", "spec.containers[0].command[1]", 5).partition("json: ")[2]
-    'cannot unmarshal number into Go struct field Container.spec.containers.command of type string'
-    """
-    return describe_decoding_failure(kind, version, find_wrong_type(kind, version, path, value))
-
-
 def describe_decoding_failure(kind: str, version: str, cause: WrongType | str) -> str:
     """Return the message for a body that cannot be decoded as an object of this kind."""
     return (
@@ -113,11 +102,6 @@ NO_QUANTITY = (
     "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"
 )
 NO_SUFFIX = "unable to parse quantity's suffix"
-
-
-def describe_invalid_quantity(kind: str, version: str, path: str, value: Any) -> str:  # noqa: ARG001 (a released signature)
-    """Return the message for an object with an invalid quantity."""
-    return describe_decoding_failure(kind, version, explain_invalid_quantity(value))
 
 
 def explain_invalid_quantity(value: Any) -> str:

@@ -58,17 +58,6 @@ class PodDns(NamedTuple):
         )
 
 
-def resolv_conf(namespace: str, *, nameserver: str = CLUSTER_DNS, zone: str = ZONE) -> str:
-    """Return /etc/resolv.conf of a Pod without DNS settings.
-
-    >>> print(resolv_conf("shop"), end="")
-    search shop.svc.cluster.local svc.cluster.local cluster.local
-    nameserver 10.96.0.10
-    options ndots:5
-    """
-    return _cluster_dns(namespace, nameserver, zone).text
-
-
 def _cluster_dns(namespace: str, nameserver: str = CLUSTER_DNS, zone: str = ZONE) -> PodDns:
     searches = (f"{namespace}.svc.{zone}", f"svc.{zone}", zone)
     return PodDns((nameserver,), searches, (f"ndots:{NDOTS}",))

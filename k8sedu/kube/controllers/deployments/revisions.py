@@ -129,15 +129,6 @@ def _append_to_history(history: str, number: str) -> str:
 # -- kubectl rollout -------------------------------------------------------------------------------
 
 
-def list_change_causes(replica_sets: Iterable[ReplicaSet]) -> dict[int, str]:
-    """Return each revision's change cause, as `kubectl rollout history` lists them."""
-    causes = {
-        revision_of(replica_set): replica_set.metadata.annotations.get(CHANGE_CAUSE, "<none>")
-        for replica_set in replica_sets
-    }
-    return {number: causes[number] for number in sorted(causes) if number}
-
-
 def build_rollback_patch(
     deployment: Deployment, replica_sets: Iterable[ReplicaSet], *, revision: int = 0
 ) -> Mapping[str, Any]:

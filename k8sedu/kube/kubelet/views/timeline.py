@@ -15,7 +15,6 @@ from k8sedu.kube.kubelet.views.picture.lanes import Lanes, name_lanes
 from k8sedu.kube.kubelet.views.picture.layout import CHART, Layout, Wishes
 from k8sedu.kube.kubelet.views.picture.moments import make_status_moment
 from k8sedu.kube.kubelet.views.picture.parts import ALL_PARTS
-from k8sedu.kube.kubelet.views.picture.states import SECOND_US
 from k8sedu.language import Words, say
 from k8sedu.stage.plots import time_chart
 from k8sedu.stage.plots.plain_text import keep_text_plain
@@ -23,7 +22,7 @@ from k8sedu.stage.scenes.axis import HEIGHT, TimeAxis
 from k8sedu.stage.scenes.forms import Period
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.stage.scenes.theme import Theme
-from k8sedu.stage.signatures import chart, cluster_chart
+from k8sedu.stage.signatures import chart
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
@@ -81,55 +80,6 @@ def lane_chart(
     start_us = round(1e6 * start_s if start_ms is None else 1e3 * start_ms)
     end_us = trace.duration_us if end_s is None else round(1e6 * end_s)
     period = start_us, end_us if end_ms is None else round(1e3 * end_ms)
-    return _draw_chart(trace, pod, period, ax=ax, language=language, theme=theme)
-
-
-@cluster_chart
-@takes("pod", unlisted=["start_s", "end_s"])
-@keep_text_plain()
-def container_timeline(
-    trace: Trace,
-    ax: Axes | None = None,
-    *,
-    pod: str = "",
-    start_s: float = 0,
-    end_s: float | None = None,
-    title: str | Words = "",
-    language: str | None = None,
-    theme: Theme = "light",
-) -> Axes:
-    """Draw the chart of `run.plot()`, with x in microseconds.
-
-    Args:
-        trace: a run of `kube.kubelet.simulate` with frames.
-        ax: the axes to draw on; by default, a new figure.
-        pod: the Pod whose containers are drawn; all Pods by default.
-        start_s: the second of the run at which the chart starts.
-        end_s: the second of the run at which the chart ends.
-        title: the title of the chart; by default, the most important event.
-        language: "en" or "zh".
-        theme: "light" or "dark".
-
-    Raises:
-        TimelineError: the run has no frames, or the Pod does not exist.
-    """
-    period = round(1e6 * start_s), trace.duration_us if end_s is None else round(1e6 * end_s)
-    return _draw_chart(
-        trace, pod, period, ax=ax, title=title, language=language, theme=theme, unit_us=1
-    )
-
-
-def _draw_chart(
-    trace: Trace,
-    pod: str,
-    period: Period,
-    *,
-    ax: Axes | None,
-    title: str | Words = "",
-    language: str | None,
-    theme: Theme,
-    unit_us: int = SECOND_US,
-) -> Axes:
     try:
         history = History(trace)
         history.check_pod(pod)
@@ -142,10 +92,9 @@ def _draw_chart(
         Containers(layout),
         period,
         ax=ax,
-        title=title or _write_title(history, pod, period),
+        title=_write_title(history, pod, period),
         language=language,
         theme=theme,
-        unit_us=unit_us,
         description=(*description, *describe_notes(layout, period)),
         min_height_in=2.0,
     )

@@ -5,9 +5,8 @@ Each packet follows the rules of its own node. The chosen Pod may no longer exis
 A client schedules calls instead of being a SimPy process, which a checkpoint could not restore.
 """
 
-from collections.abc import Generator
 from functools import partial
-from typing import Any, Protocol
+from typing import Protocol
 
 import simpy
 
@@ -19,8 +18,6 @@ from k8sedu.kube.proxy.sim.recording import Recording
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.sim.seeds import stream
 
-Process = Generator[simpy.Event, Any]
-"""The type of a SimPy process, for programs that add their own clients."""
 HOST = 200
 """The client's host number in its node's Pod network."""
 SHORT_LIVED_PORTS = range(20_000, 40_000)

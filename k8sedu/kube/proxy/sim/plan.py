@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from k8sedu.kube.proxy.faults import FAULTS, POD, SYSTEM
+from k8sedu.kube.proxy.faults import FAULTS, SYSTEM
 from k8sedu.kube.proxy.ipvs.schedulers import SCHEDULERS
 from k8sedu.kube.proxy.node import MODES
 from k8sedu.kube.proxy.setting_lines import SETTING_BY_KIND, read_new_value
@@ -13,7 +13,6 @@ from k8sedu.sim.faults import Fault, FaultError, OneOrMoreFaults, read_faults, s
 from k8sedu.sim.grammar import format_ms, split_script
 from k8sedu.trace import Frozen
 
-NEEDS_POD = tuple(kind.name for kind in FAULTS if POD in kind.parts)
 FORMS = ", ".join(kind.usage() for kind in FAULTS)
 CHOICES = {
     "affinity": ("None", "ClientIP"),

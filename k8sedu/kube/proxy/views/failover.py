@@ -11,7 +11,6 @@ import pandas as pd
 from matplotlib.axes import Axes
 
 from k8sedu.kube.proxy.frames import frame_of
-from k8sedu.kube.proxy.views.packet.film import WalkError
 from k8sedu.kube.proxy.views.runs.description import (
     Period,
     describe_band,
@@ -35,7 +34,6 @@ from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import chart
 from k8sedu.trace import Step, Trace
 
-Traces = Trace | Mapping[str, Trace]
 FRESH = Words("no dead Pod in the rules", "规则里没有死去的 Pod")
 STALE = Words("rules contain a dead Pod", "规则里还有死去的 Pod")
 EVENTS = {
@@ -67,7 +65,7 @@ def faults(trace: Trace) -> list[Step]:
     ]
 
 
-def failover_table(traces: Traces) -> pd.DataFrame:
+def failover_table(trace: Trace) -> pd.DataFrame:
     """Return a table with a row per time span during which a node's rules contained a dead
     endpoint.
 
@@ -75,23 +73,20 @@ def failover_table(traces: Traces) -> pd.DataFrame:
     meantime, apart from those of customers.
 
     Raises:
-        WalkError: there is no trace, or one is not a run of `kube.proxy.simulate` with frames.
+        WalkError: the trace is not a run of `kube.proxy.simulate` with frames.
     """
-    rows = [
-        _build_table_row(mode, trace, window)
-        for mode, trace in _index_by_mode(traces).items()
-        for window in windows(trace)
-    ]
+    require_steps_with_frames(trace)
+    rows = [_build_table_row(trace, window) for window in windows(trace)]
     columns = ["mode", "node", "endpoint", "from_ms", "until_ms", "lasted_ms", "lost"]
     return pd.DataFrame(rows, columns=columns).astype({"lost": "int64"})
 
 
-def _build_table_row(mode: str, trace: Trace, window: Window) -> tuple[object, ...]:
+def _build_table_row(trace: Trace, window: Window) -> tuple[object, ...]:
     from_ms = window.from_us / 1e3
     until_ms = window.until_us / 1e3
     lasted_ms = (window.until_us - window.from_us) / 1e3
     return (
-        mode,
+        trace.parameters.mode,
         window.node,
         window.endpoint,
         from_ms,
@@ -110,17 +105,6 @@ def _count_lost_requests(trace: Trace, window: Window) -> int:
     )
 
 
-def _index_by_mode(traces: Traces) -> dict[str, Trace]:
-    by_mode = {traces.parameters.mode: traces} if isinstance(traces, Trace) else dict(traces)
-    if not by_mode:
-        raise WalkError(
-            "got no trace, expected a trace from kube.proxy.simulate, or a mapping mode → trace"
-        )
-    for trace in by_mode.values():
-        require_steps_with_frames(trace)  # raises an error if the run has no frames
-    return by_mode
-
-
 @chart
 @keep_text_plain()
 def failover_chart(
@@ -135,63 +119,30 @@ def failover_chart(
     """Draw each node's dead endpoints and lost requests over time in seconds. By default, the chart
     shows the part of the run that contains all failures.
     """
-    by_mode = _index_by_mode(trace)
+    nodes = _list_nodes(trace)
     if start_ms is None and end_ms is None:
-        period = _find_failure_period(by_mode)
+        period = _find_failure_period(trace)
     else:
         period = period_of(trace.duration_us, start_ms=start_ms or 0, end_ms=end_ms)
-    return _draw_failovers(by_mode, TimeScale(*period), ax=ax, language=language, theme=theme)
-
-
-@keep_text_plain()
-def failover_timeline(
-    traces: Traces, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
-) -> Axes:
-    """Draw one lane for each node (and mode). It is red while the node's rules contain a dead
-    endpoint, and has a cross for every lost request. A dashed line marks each fault. x is the time
-    in microseconds.
-
-    Raises:
-        WalkError: there is no trace, or one is not a run of `kube.proxy.simulate` with frames.
-    """
-    by_mode = _index_by_mode(traces)
-    scale = TimeScale(*_find_failure_period(by_mode), unit_us=1)
-    return _draw_failovers(by_mode, scale, ax=ax, language=language, theme=theme)
-
-
-def _draw_failovers(
-    by_mode: Mapping[str, Trace],
-    scale: TimeScale,
-    *,
-    ax: Axes | None,
-    language: str | None,
-    theme: Theme,
-) -> Axes:
-    lanes = [(mode, node) for mode, trace in by_mode.items() for node in _list_nodes(trace)]
-    height = _BASE_HEIGHT + _LANE_HEIGHT * len(lanes)
+    scale = TimeScale(*period)
+    height = _BASE_HEIGHT + _LANE_HEIGHT * len(nodes)
     ax = charts.axes(
-        ax, title=_write_title(by_mode).in_(language), theme=theme, size=(_WIDTH, height)
+        ax, title=_write_title(trace).in_(language), theme=theme, size=(_WIDTH, height)
     )
     with charts.style(theme):
-        for mode, trace in by_mode.items():
-            lane_by_node = {
-                node: y for y, (lane_mode, node) in enumerate(lanes) if lane_mode == mode
-            }
-            _draw_lanes(ax, scale, trace, lane_by_node, theme)
+        _draw_lanes(ax, scale, trace, {node: y for y, node in enumerate(nodes)}, theme)
         _draw_legend(ax, language, theme)
-    ax.set_yticks(range(len(lanes)), [f"{mode}  {node}" for mode, node in lanes])
-    ax.set_ylim(len(lanes) - 0.4, -0.6)  # inverted, so that the first lane is at the top
+    ax.set_yticks(range(len(nodes)), [f"{trace.parameters.mode}  {node}" for node in nodes])
+    ax.set_ylim(len(nodes) - 0.4, -0.6)  # inverted, so that the first lane is at the top
     scale.draw_axis(ax, language)
     incidents.mark(
-        ax, _collect_incidents(by_mode), theme=theme, language=language, unit_us=scale.unit_us
+        ax, _collect_incidents(trace), theme=theme, language=language, unit_us=scale.unit_us
     )
-    period = scale.start_us, scale.end_us
-    rows = [row for mode in by_mode for row in _describe_lanes(mode, by_mode[mode], period)]
-    describe_axes(ax, tuple(rows), language)
+    describe_axes(ax, tuple(_describe_lanes(trace, period)), language)
     return ax
 
 
-def _describe_lanes(mode: str, trace: Trace, period: Period) -> Iterator[StateRow]:
+def _describe_lanes(trace: Trace, period: Period) -> Iterator[StateRow]:
     bands: dict[str, list[Fact]] = {node: [] for node in _list_nodes(trace)}
     for window in windows(trace):
         bands[window.node] += describe_band(STALE, (window.from_us, window.until_us), period)
@@ -200,38 +151,29 @@ def _describe_lanes(mode: str, trace: Trace, period: Period) -> Iterator[StateRo
         times_us = [step.time_us for step in losses if step.detail.node == node]
         markers = describe_markers(Words("lost", "丢失"), times_us, period)
         rule_facts = stale or [Fact(FRESH)]
-        yield StateRow(f"{node} ({mode})", (*rule_facts, *markers))
+        yield StateRow(f"{node} ({trace.parameters.mode})", (*rule_facts, *markers))
 
 
 def _list_nodes(trace: Trace) -> tuple[str, ...]:
     return tuple(frame_of(require_steps_with_frames(trace)[0]).nodes)
 
 
-def _write_title(by_mode: Mapping[str, Trace]) -> Words:
-    counts = {mode: len(list_lost_requests(trace)) for mode, trace in by_mode.items()}
-    summary = ", ".join(f"{mode} {count}" for mode, count in counts.items())
-    if any(map(has_customers, by_mode.values())):
+def _write_title(trace: Trace) -> Words:
+    lost_count = len(list_lost_requests(trace))
+    summary = f"{trace.parameters.mode} {lost_count}"
+    if has_customers(trace):
         templates = "Lost requests, not counting customers: {n}", "丢失的请求（不含顾客）：{n}"
         return say(*templates, n=summary)
-    if not any(counts.values()):
+    if not lost_count:
         return Words("No request was lost", "没有请求丢失")
     return Words(f"Lost requests: {summary}", f"丢失的请求：{summary}")
 
 
-def _find_failure_period(by_mode: Mapping[str, Trace]) -> tuple[int, int]:
+def _find_failure_period(trace: Trace) -> tuple[int, int]:
     """Return the start and end of the part of the run that contains all failures."""
-    times_us = [
-        time_us
-        for trace in by_mode.values()
-        for window in windows(trace)
-        for time_us in (window.from_us, window.until_us)
-    ]
-    times_us += [
-        step.time_us
-        for trace in by_mode.values()
-        for step in (*list_lost_requests(trace), *faults(trace))
-    ]
-    duration_us = max(trace.duration_us for trace in by_mode.values())
+    times_us = [us for window in windows(trace) for us in (window.from_us, window.until_us)]
+    times_us += [step.time_us for step in (*list_lost_requests(trace), *faults(trace))]
+    duration_us = trace.duration_us
     if not times_us:
         return 0, duration_us
     margin_us = max(_MIN_MARGIN_US, (max(times_us) - min(times_us)) // 4)
@@ -264,18 +206,13 @@ def _draw_lanes(
         )
 
 
-def _collect_incidents(by_mode: Mapping[str, Trace]) -> list[Incident]:
-    """Return the faults of all runs. A fault that occurs in only some modes lists those modes."""
-    modes_by_fault: dict[tuple[int, str, str], list[str]] = {}
-    for mode, trace in by_mode.items():
-        for step in faults(trace):
-            modes_by_fault.setdefault((step.time_us, step.actor, step.kind), []).append(mode)
-    all_incidents = []
-    for (time_us, pod, kind), affected_modes in modes_by_fault.items():
-        suffix = f" ({', '.join(affected_modes)})" if len(affected_modes) < len(by_mode) else ""
-        text = Words(*(f"{pod} {word}{suffix}" for word in EVENTS[kind]))
-        all_incidents.append(Incident(time_us, "fault", text, (pod,)))
-    return all_incidents
+def _collect_incidents(trace: Trace) -> list[Incident]:
+    """Return the faults of a run, each once."""
+    events = dict.fromkeys((step.time_us, step.actor, step.kind) for step in faults(trace))
+    return [
+        Incident(time_us, "fault", Words(*(f"{pod} {word}" for word in EVENTS[kind])), (pod,))
+        for time_us, pod, kind in events
+    ]
 
 
 def _draw_legend(ax: Axes, language: str | None, theme: Theme) -> None:

@@ -15,7 +15,6 @@ from random import Random
 import numpy as np
 from numpy.typing import NDArray
 
-from k8sedu.kube.scheduler.releases import has
 from k8sedu.kube.scheduler.statuses import Ints
 
 type TieBreak = Callable[[Sequence[str], Sequence[int]], int]
@@ -76,15 +75,6 @@ def top_of_heap(totals: Ints) -> int:
     """
     positions = _depth_first_order(len(totals))
     return int(positions[totals[positions].argmax()])
-
-
-def choose_tie_break(release: str, rng: Random) -> TieBreak:
-    """Return the tie-break rule of a release without an extender.
-
-    >>> choose_tie_break("1.35", Random(1)) is heap_order
-    True
-    """
-    return heap_order if has(release, "ties_by_heap") else make_random_tie_break(rng)
 
 
 @lru_cache(maxsize=16)

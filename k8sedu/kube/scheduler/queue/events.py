@@ -36,13 +36,11 @@ class ClusterEvent(NamedTuple):
         return self.action if self.resource == ANYTHING else self.resource + self.action
 
 
-POD_ADD = ClusterEvent("UnscheduledPod", "Add")
 POD_UPDATE = ClusterEvent("UnscheduledPod", "Update")
 POD_LABEL = ClusterEvent("UnscheduledPod", "UpdatePodLabel")
 POD_TOLERATION = ClusterEvent("UnscheduledPod", "UpdatePodToleration")
 POD_SCALE_DOWN = ClusterEvent("UnscheduledPod", "UpdatePodScaleDown")
 POD_GATES_ELIMINATED = ClusterEvent("UnscheduledPod", "UpdatePodSchedulingGatesEliminated")
-POD_DELETE = ClusterEvent("UnscheduledPod", "Delete")
 ASSIGNED_POD_ADD = ClusterEvent("AssignedPod", "Add")
 ASSIGNED_POD_LABEL = ClusterEvent("AssignedPod", "UpdatePodLabel")
 ASSIGNED_POD_SCALE_DOWN = ClusterEvent("AssignedPod", "UpdatePodScaleDown")
@@ -61,10 +59,8 @@ WILDCARD = ClusterEvent(ANYTHING, "UnschedulableTimeout")
 FORCE_ACTIVATE = ClusterEvent(ANYTHING, "ForceActivate")
 """A plugin requests an immediate retry of this Pod."""
 
-# These reasons to move a Pod between queues are not cluster events.
-SCHEDULE_ATTEMPT_FAILURE = "ScheduleAttemptFailure"
 BACKOFF_COMPLETE = "BackoffComplete"
-POP_FROM_BACKOFF = "PopFromBackoffQ"
+"""A reason to move a Pod between queues that is not a cluster event."""
 
 
 def node_changes(old: Node, new: Node) -> Iterator[ClusterEvent]:

@@ -25,7 +25,6 @@ from k8sedu.kube.api.selectors import SelectorError
 from k8sedu.kube.scheduler.state.table import NodeTable
 from k8sedu.kube.scheduler.statuses import Truth
 
-NO_TAINTS: tuple[Taint, ...] = ()
 NAME_FIELD = "metadata.name"
 
 

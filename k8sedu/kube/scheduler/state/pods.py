@@ -26,7 +26,6 @@ from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.releases import KUBERNETES
 from k8sedu.trace.frozen import Frozen
 
-DEFAULT_MILLI_CPU = 100
 DEFAULT_MEMORY = 200 * 1024 * 1024
 MISSING = {"cpu": Quantity("100m"), "memory": Quantity(str(DEFAULT_MEMORY))}
 """The amounts that scores assume for a container without requests."""

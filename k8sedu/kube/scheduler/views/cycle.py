@@ -5,7 +5,7 @@ The film is made from an explanation, which has the results of all plugins for a
 pictures show only the results that affect the decision; the details of a node also show the others.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from typing import Any, Literal, NamedTuple
 
 from k8sedu.kube.scheduler.explain.explanation import Explanation
@@ -91,16 +91,6 @@ def cycle_scene(explanation: Explanation, *, nodes: int = ROWS) -> Scene:
 
 def _read_limit(nodes: int) -> int:
     return max(nodes, 1) if nodes < ROWS else node_rows.MAX_DRAWN_NODES
-
-
-def live_film(shown: Sequence[BoardMoment], **more: Any) -> Document:
-    """Return the film of a lab, which joins several cycles; `more` has fields of `Document`."""
-    return draw_film(shown, is_live=True, **more)
-
-
-def join_cycles(shown: Sequence[BoardMoment], *, title: Words) -> Document:
-    """Return the film of several cycles. Unlike a lab's film, it has a version for slides."""
-    return draw_film(shown, title=title)
 
 
 def cycle_moments(boards: CycleBoards) -> list[BoardMoment]:

@@ -141,32 +141,6 @@ def queue_chart(
     return _draw_queues(trace, scale, pods, ax=ax, language=language, theme=theme)
 
 
-@keep_text_plain()
-def queue_timeline(
-    trace: Trace,
-    *,
-    pods: int = 16,
-    ax: Axes | None = None,
-    language: str | None = None,
-    theme: Theme = "light",
-) -> Axes:
-    """Draw the queue of each Pod over time, a lane per Pod. If there are many, the Pods that waited
-    longest are shown. x is the time in microseconds.
-
-    Args:
-        trace: a run of `kube.scheduler.simulate`, with frames.
-        pods: maximum number of lanes.
-        ax: where to draw.
-        language: "en" or "zh".
-        theme: the color theme.
-
-    Raises:
-        QueueViewError: the trace is not a run of the scheduler, or has no frames.
-    """
-    scale = TimeScale(0, trace.duration_us, unit_us=1, tick_unit="s")
-    return _draw_queues(trace, scale, pods, ax=ax, language=language, theme=theme)
-
-
 def _draw_queues(
     trace: Trace,
     scale: TimeScale,
@@ -302,7 +276,7 @@ def backoff_table(trace: Trace) -> pd.DataFrame:
     """Return one row for each period that a Pod waits in one of the scheduler's queues.
 
     Raises:
-        QueueViewError: see `queue_timeline`.
+        QueueViewError: the trace is not a run of the scheduler, or has no frames.
     """
     waits = spans(trace)
     pods = RunPods(trace)

@@ -96,16 +96,6 @@ def last_call(trace: Trace, last: int, names: Sequence[str]) -> Step | None:
     return next((step for step in steps if step.kind in {"call", "read"}), None)
 
 
-def summarize_first_read(step: Step | None, *, is_narrow: bool = False) -> Words:
-    """Describe in a few words what the function saw during a call."""
-    if step is None or not step.detail.saw:
-        return Words("your function", "你的函数")
-    first_read = describe_cache_read(*step.detail.saw[0])
-    if is_narrow:
-        return Words(first_read.en, first_read.zh.strip())
-    return Words(f"sees {first_read.en}", f"看到{first_read.zh}")
-
-
 def classify_custom_step(trace: Trace, step: Step) -> str:
     """Return the kind of beat for a step of a custom controller or a write of a custom resource. It
     is "" if the film leaves out the step: a call that changes nothing, an error that the API server

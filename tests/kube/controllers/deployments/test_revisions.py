@@ -12,7 +12,6 @@ from k8sedu.kube.controllers.deployments.revisions import (
     LONGEST_HISTORY,
     RevisionError,
     build_rollback_patch,
-    list_change_causes,
     new_annotations,
     replica_set_history,
 )
@@ -59,11 +58,6 @@ def test_the_new_one_has_the_highest_number() -> None:
         len(new_annotations(wanted, replica_set_history(wanted, [long, *SETS[1:]]))[HISTORY])
         <= LONGEST_HISTORY
     )
-
-
-def test_history_is_told_in_order() -> None:
-    """The history is sorted, and contains the cause of each change if one was recorded."""
-    assert list_change_causes(reversed(SETS)) == {1: "first", 2: "<none>", 5: "<none>"}
 
 
 @pytest.mark.parametrize(("revision", "image"), [(0, "b"), (1, "a"), (2, "b")])

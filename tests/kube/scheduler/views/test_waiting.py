@@ -12,7 +12,7 @@ from support.needs import DRAWN_LANGUAGES
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
-from k8sedu.kube.scheduler.views.waiting import QueueViewError, backoff_table, queue_timeline, spans
+from k8sedu.kube.scheduler.views.waiting import QueueViewError, backoff_table, queue_chart, spans
 from k8sedu.trace import Frozen, Trace
 
 
@@ -74,7 +74,7 @@ def test_the_lanes_are_those_that_waited_longest(trace: Trace) -> None:
     """The lanes are in the order in which the Pods arrived, with a mark for each attempt, in both
     languages.
     """
-    ax = queue_timeline(trace, pods=3)
+    ax = queue_chart(trace, pods=3)
     names = [label.get_text() for label in ax.get_yticklabels()]
     assert len(names) == 3
     assert "large" in names
@@ -90,11 +90,11 @@ def test_the_title_is_true_and_every_fault_is_marked() -> None:
     nodes = [builders.node("n1"), builders.node("n2")]
     late = [(1_000, builders.pod("huge", cpu="9"))]
     run = scheduler.simulate(objects=nodes, arrivals=late, faults=faults, duration_ms=9_000)
-    ax = queue_timeline(run)
+    ax = queue_chart(run)
     assert ax.get_title(loc="left") == f"huge waits 8 s and is tried {len(run.where('pop'))} times"
     assert [line.get_gid() for line in ax.lines] == [f"fault/{n}000000" for n in range(2, 8)]
     calm = scheduler.simulate(objects=[*nodes, builders.pod("db", node="n1")], duration_ms=1_000)
-    assert queue_timeline(calm).get_title(loc="left") == "No Pod waits in the queue"
+    assert queue_chart(calm).get_title(loc="left") == "No Pod waits in the queue"
 
 
 @pytest.mark.parametrize("code", DRAWN_LANGUAGES)
@@ -102,7 +102,7 @@ def test_the_key_does_not_squeeze_the_chart(trace: Trace, code: str) -> None:
     """Even with a single lane, the time axis uses most of the figure's width; its label has both
     languages.
     """
-    ax = queue_timeline(trace, pods=1, language=code)
+    ax = queue_chart(trace, pods=1, language=code)
     figure = ax.get_figure(root=True)
     assert figure is not None
     figure.canvas.draw()
@@ -124,7 +124,7 @@ def test_it_wants_a_run_with_frames() -> None:
     with pytest.raises(
         QueueViewError, match=r"expected a trace from kube\.scheduler\.simulate with frames"
     ):
-        queue_timeline(Trace("borg", 0, Frozen(), ()))
+        queue_chart(Trace("borg", 0, Frozen(), ()))
     bare = scheduler.simulate(
         objects=[builders.node("n1")],
         arrivals=[(100, builders.pod("a"))],
