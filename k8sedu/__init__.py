@@ -52,6 +52,7 @@ if TYPE_CHECKING:
     from k8sedu import workload as workload
     from k8sedu.errors import K8sEduError as K8sEduError
     from k8sedu.errors import ViolationWarning as ViolationWarning
+    from k8sedu.host import progress as progress
     from k8sedu.kube import proxy as _proxy
     from k8sedu.kube import scheduler as scheduler
     from k8sedu.language import Words as Words

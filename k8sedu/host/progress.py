@@ -29,6 +29,8 @@ from k8sedu.text.control_characters import escape_controls
 
 Mode = Literal["off", "interactive", "always"]
 
+__all__ = ["show"]
+
 AFTER_S = 2.0
 """Work that ends sooner shows nothing."""
 REDRAW_S = 0.25

@@ -21,7 +21,9 @@ REQUESTED: set[Path] = set()
 
 def stored(pattern: str) -> list[Path]:
     """Return the files of all releases that match, such as `traces/*`."""
-    return sorted(path for release in FOLDERS for path in release.glob(pattern))
+    files = sorted(path for release in FOLDERS for path in release.glob(pattern))
+    REQUESTED.update(files)
+    return files
 
 
 def name_of(path: Path) -> str:

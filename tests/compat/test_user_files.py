@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from compat.stored import HERE, Answers, name_of, stored
+from compat.stored import RELEASES, Answers, name_of, stored
 from k8sedu import Trace, kube, raft
 from k8sedu.cli import main
 from k8sedu.course.practice import progress
@@ -23,6 +23,8 @@ at 5s delete configmap poems-0
 at 12s get configmaps -o name
 at 13s get shelf poems -o jsonpath={.status.cards}
 """
+COPIED = [file for file in stored("copied/*") if not file.is_relative_to(RELEASES[-1])]
+"""The programs of the last release open its own copied texts."""
 
 
 def each(pattern: str) -> pytest.MarkDecorator:
@@ -59,6 +61,7 @@ def test_a_verdict_keeps_its_fields_and_outcome(file: Path) -> None:
     command = ["follow"] if "verdict" in released else ["play", "--follow"]
     released = released if "verdict" in released else {"verdict": released}
     done = CliRunner().invoke(main, [*command, str(file), "--json", "--no-open", "-o", "a.html"])
+    assert done.stdout, done.stderr or done.exception
     current = json.loads(done.stdout)
     assert has_fields_of(current, released)
     for key in ("outcome", "stopped_at", "passed"):
@@ -111,7 +114,8 @@ def test_a_lessons_source_builds_again(file: Path) -> None:
         assert set(list_cell_ids(file.parent / name)) <= set(list_cell_ids(Path(name)))
 
 
-@pytest.mark.parametrize("file", sorted(HERE.glob("0.8.0/copied/*")), ids=name_of)
+@pytest.mark.filterwarnings("ignore:The scenario .* sets 'is_corrected'")
+@pytest.mark.parametrize("file", COPIED, ids=name_of)
 def test_a_copied_program_keeps_its_outcomes(file: Path, answers: Answers) -> None:
     """The program runs, and the last lines of its script have the same targets and outcomes."""
     (run,) = (value for value in runpy.run_path(str(file)).values() if isinstance(value, Trace))
