@@ -22,7 +22,7 @@ from k8sedu.raft import faults as declared
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.faults.buttons import MEMBERSHIP_CHANGES
 from k8sedu.raft.faults.roles import ROLES
-from k8sedu.raft.frames import GroupFrame, frame_of
+from k8sedu.raft.frames import frame_of
 from k8sedu.raft.parameters import Parameters
 from k8sedu.raft.sim import RERUNS, Clients, rerun, run_scenario, scenario_of, simulate
 from k8sedu.raft.situations.situation import Situation
@@ -32,7 +32,6 @@ from k8sedu.raft.views.election.live import LiveFilm
 from k8sedu.raft.views.election.menus import MENUS, list_actions, list_settings
 from k8sedu.raft.views.election.partitions import cut_off, sides_of
 from k8sedu.raft.views.election.windows import longest_timeout_us
-from k8sedu.raft.views.moment import configuration
 from k8sedu.raft.views.source import heartbeat_us
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault, OneOrMoreFaults
@@ -46,7 +45,7 @@ from k8sedu.stage.widgets.lab_runs import list_keys
 from k8sedu.stage.widgets.later_parts import hides_at_first
 from k8sedu.stage.widgets.running_lab import LabActionError
 from k8sedu.stage.widgets.script_lab import ScriptLab
-from k8sedu.trace import Frozen, LineRecord, Trace
+from k8sedu.trace import LineRecord, Trace
 from k8sedu.trace.view_options import takes
 
 FUTURE_MS = 2_000
@@ -72,14 +71,8 @@ CHANGED_PARTS = {
     **dict.fromkeys(("loss", "drop", "drop_next", "delay_message", "transfer"), "messages"),
     **dict.fromkeys(("request", "snapshot", *MEMBERSHIP_CHANGES), "logs"),
 }
-OLDER_ACTIONS = {
-    "stop": "crash",
-    "isolate": "partition",
-    "join": "add_voter",
-    "learn": "add_learner",
-    "leave": "remove",
-    "delay": "delay_message",
-}
+KINDS_OF_ACTIONS = {"stop": "crash", "isolate": "partition"}
+"""The words of a script line that `click` also takes."""
 
 
 @takes("title")
@@ -100,7 +93,7 @@ class Laboratory(ScriptLab):
     examples = ("isolate leader", "crash follower", "request x=1", "partition n1 n2", "heal")
     future_us = 1_000 * FUTURE_MS
     changed_parts = CHANGED_PARTS
-    kinds_of_actions = OLDER_ACTIONS
+    kinds_of_actions = KINDS_OF_ACTIONS
 
     def __init__(self, trace: Trace, *, title: Words | None = None) -> None:
         """Open the lab on a run.
@@ -147,7 +140,7 @@ class Laboratory(ScriptLab):
             target = self.name_thing(event.shape or "")
             return FAULTS[action](self.trace, target, event.time_us / 1000, event.value)
         known_actions = dict.fromkeys(
-            [*FAULTS, *OLDER_ACTIONS, *(kind.name for kind in self.kinds if kind.menus)]
+            [*FAULTS, *KINDS_OF_ACTIONS, *(kind.name for kind in self.kinds if kind.menus)]
         )
         if action not in known_actions:
             raise ActionError(
@@ -308,32 +301,6 @@ def next_request(trace: Trace) -> str:
     return f"x={request_count + 1}"
 
 
-def _change_membership(
-    trace: Trace,
-    now_ms: float,
-    *,
-    add: tuple[str, ...] = (),
-    learn: tuple[str, ...] = (),
-    remove: str = "",
-) -> list[Fault]:
-    """Return the fault that makes these changes to the current members; no fault if no voter would
-    remain.
-    """
-    frame = trace.at_ms(now_ms).frame or Frozen(nodes=Frozen())
-    group = configuration(cast("GroupFrame", frame))
-    voters = tuple(
-        name
-        for name in dict.fromkeys((*group["voters"], *add))
-        if name != remove and name not in learn
-    )
-    learners = tuple(
-        name
-        for name in dict.fromkeys((*group["learners"], *learn))
-        if name != remove and name not in add
-    )
-    return [make.change(voters, learners=learners, at_ms=now_ms)] if voters else []
-
-
 def _stop_leader(trace: Trace, now_ms: float) -> list[Fault]:
     """Return the crash of the leader. During an election, that is the crash of its winner, once it
     has sent heartbeats. The lab pauses at a win, and a crash right then would hide the new leader.
@@ -394,12 +361,7 @@ FAULTS: dict[str, FaultFactory] = {
     "request": lambda trace, node, now, __: [
         make.request(next_request(trace), node=node or None, at_ms=now)
     ],
-    # Stored actions of earlier releases need the line `change`, which lists all members.
-    "join": lambda trace, node, now, __: _change_membership(trace, now, add=(node,)),
-    "learn": lambda trace, node, now, __: _change_membership(trace, now, learn=(node,)),
-    "leave": lambda trace, node, now, __: _change_membership(trace, now, remove=node),
     "delay_message": _delay_message,
-    "delay": _delay_message,
     "spread": lambda _, __, now, ___: [make.spread_timers(at_ms=now)],
     "align": lambda _, __, now, ___: [make.align_timers(at_ms=now)],
     "heal": lambda _, __, now, ___: [make.heal(at_ms=now)],
@@ -437,25 +399,6 @@ def _change_config(trace: Trace, **changes: Any) -> dict[str, Config]:
     return {"config": Parameters.thaw(trace.parameters).config._replace(**changes)}
 
 
-def _set_min_timeout(trace: Trace, shortest: float) -> dict[str, Config]:
-    config = Parameters.thaw(trace.parameters).config
-    spread = config.election_ticks_max - config.election_ticks_min
-    low = int(shortest)
-    return _change_config(
-        trace,
-        election_ticks_min=low,
-        election_ticks_max=low + spread,
-        heartbeat_ticks=max(low // 2, 1),
-    )
-
-
-def _set_timeout_spread(trace: Trace, width: float) -> dict[str, Config]:
-    return _change_config(
-        trace,
-        election_ticks_max=Parameters.thaw(trace.parameters).config.election_ticks_min + int(width),
-    )
-
-
 def _set_timeout_range(trace: Trace, value: Any) -> dict[str, Config]:
     """Return the configuration with a range of timeouts, given as "150 300" in milliseconds."""
     ends = value if isinstance(value, list | tuple) else str(value).split()
@@ -481,9 +424,6 @@ SETTINGS: dict[str, Callable[[Trace, Any], dict[str, Any]]] = {
     "seed": lambda trace, _: {"seed": trace.seed + 1},
     "delay": _set_max_delay,
     "timeouts": _set_timeout_range,
-    # Stored sessions of earlier releases set the two ends of the range separately.
-    "timeout": _set_min_timeout,
-    "range": _set_timeout_spread,
     "pre_vote": lambda trace, value: _change_config(trace, pre_vote=bool(value)),
     "check_quorum": lambda trace, value: _change_config(trace, check_quorum=bool(value)),
     "clients": lambda _, value: {"clients": Clients(2 if value else 0)},

@@ -14,9 +14,9 @@ from itertools import chain
 from typing import cast
 
 from k8sedu.errors import K8sEduError
-from k8sedu.etcd.commands import FORMS, CommandError, commands_in, words_of
+from k8sedu.etcd.commands import FORMS, commands_in, words_of
 from k8sedu.etcd.faults import FAULTS
-from k8sedu.etcd.lab.store_scenes import KEYS, VALUES
+from k8sedu.etcd.lab.store_scenes import KEYS
 from k8sedu.etcd.lab.store_scenes import SCENES as SCENES  # noqa: PLC0414 (exported from here)
 from k8sedu.etcd.sim.replay import Replay
 from k8sedu.etcd.views.trees.captions import narrate_moment
@@ -44,7 +44,7 @@ from k8sedu.stage.widgets.script_listing import WHY, list_outcomes
 from k8sedu.trace import Frozen, LineRecord, Trace
 
 COMMAND = "command"
-"""The id of the prompt in releases up to 0.7.0."""
+"""The name of the prompt in a task's `controls`, as in the lab of a cluster."""
 KEY_ACTIONS = (
     Action(OPEN, Words("get", "读取（get）")),
     Action("put", Words("put a new value", "写入新值（put）")),
@@ -77,6 +77,7 @@ class Laboratory(ScriptLab):
     ('get /nodes/a at 2', 'delete /nodes/a')
     """
 
+    package = "etcd"
     view = "trees"
     kinds = FAULTS
     menus = Frozen({KEY_MENU: KEY_ACTIONS})
@@ -93,15 +94,7 @@ class Laboratory(ScriptLab):
     ) -> None:
         """Open on the answer to the last of these commands."""
         self._replay = Replay(order=order, page_records=page_records, release=release)
-        self.picks: dict[str, str] = {
-            "verb": "put",
-            "key": KEYS[0],
-            "value": VALUES[0],
-            "scene": "own",
-        }
-        """The scenario, and the parts of the command that the control "do" runs."""
-        self.revision = 0
-        """The revision at which "do" reads or compacts; 0 reads the newest one."""
+        self._scene = "own"
         self._listed_lines: dict[int, tuple[Moment, ListedLine]] = {}
         """The last step of a command → the moment of that step, and the command as it is listed."""
         trace = self._replay.run(tuple(lines))
@@ -155,7 +148,7 @@ class Laboratory(ScriptLab):
         return ListedLine(line.time_us, line.text, (*earlier, last))
 
     def list_task_controls(self) -> dict[str, str]:
-        """Return the ids that a task can name, including the earlier id of the prompt."""
+        """Return the ids that a task can name, including `COMMAND`."""
         return super().list_task_controls() | {COMMAND: PROMPT}
 
     def trace_until(self, step: int) -> Trace:
@@ -194,17 +187,17 @@ class Laboratory(ScriptLab):
         if name == UNDO.id:
             self.history.undo()
             if self.trace.parameters.without("lines") != self._replay.settings:
-                # As in earlier releases, undo takes back commands but not the sizes of the trees.
+                # Undo takes back commands but not the sizes of the trees.
                 self.history.amend(self._run_commands(self.lines))
             return self._build_film_at_end()
         if name == AT:
             return self._read_past(event)
-        if name in (PROMPT, COMMAND):
+        if name == PROMPT:
             return self._run_typed_commands(str(event.value or ""), event)
         if name in ("scene", "clear"):
             return self._load_scene(str(event.value) if name == "scene" else "own")
-        if name in (*SIZES, *self.picks, "revision"):
-            return self._change_setting(name, str(event.value))
+        if name in SIZES:
+            return self._change_size(name, str(event.value))
         return self._append_commands(self._write_command(name, event.shape), event=event)
 
     def _write_command(self, action: str, shape: str | None) -> str:
@@ -220,7 +213,6 @@ class Laboratory(ScriptLab):
             "put": words_of("put", key, f"v{revision + 1}"),
             "delete": words_of("delete", key),
             "compact": f"compact {revision}",
-            "do": self._picked_command(),
         }
         if action not in commands:
             raise LabActionError(
@@ -238,16 +230,10 @@ class Laboratory(ScriptLab):
         has_written = any(step.kind.startswith("pages_") for step in self.trace[step_count:])
         self.reveal_parts(["index", "backend", "answer"] if has_written else ["answer"])
 
-    def _change_setting(self, name: str, value: str) -> Document:
-        if name in SIZES:
-            self._replay = Replay(**self._replay.settings.evolve(**{name: int(float(value))}))
-            self.history.amend(self._run_commands(self.lines))
-            return replace(self.build_film(), notice=STARTS_OVER)
-        if name == "revision":
-            self.revision = int(float(value))
-        else:
-            self.picks[name] = value
-        return self.build_film()
+    def _change_size(self, name: str, value: str) -> Document:
+        self._replay = Replay(**self._replay.settings.evolve(**{name: int(float(value))}))
+        self.history.amend(self._run_commands(self.lines))
+        return replace(self.build_film(), notice=STARTS_OVER)
 
     def _find_visible_moment(self, event: Event) -> Moment:
         """Return the moment that was on screen when the user acted."""
@@ -271,15 +257,7 @@ class Laboratory(ScriptLab):
 
     def _run_typed_commands(self, text: str, event: Event) -> Document | None:
         commands = tuple(commands_in(text))
-        if not commands:
-            return None
-        try:
-            return self._append_commands(*commands, event=event)
-        except CommandError as error:
-            if event.control == PROMPT:
-                raise
-            # Earlier releases have stored wrong commands among the actions that succeeded.
-            return replace(self.build_film(), notice=error.words)
+        return self._append_commands(*commands, event=event) if commands else None
 
     def _append_commands(self, *commands: str, event: Event) -> Document:
         """Run commands after all others, and play them to the last answer."""
@@ -290,7 +268,7 @@ class Laboratory(ScriptLab):
             0 if event.is_playing else len(request_steps) - bisect_right(request_steps, event.step)
         )
         self._add_commands(commands)
-        self.picks["scene"] = "own"
+        self._scene = "own"
         film = self.build_film()
         return replace(
             film,
@@ -305,7 +283,7 @@ class Laboratory(ScriptLab):
         dropped_count = len(self.lines)
         self.history.change(self._run_commands(_commands_of(scene)))
         self.reveal_parts([ALL])
-        self.picks["scene"] = scene
+        self._scene = scene
         film = self.build_film()
         request_steps = self.trace.where("ask")
         put_positions = [
@@ -322,19 +300,6 @@ class Laboratory(ScriptLab):
             plays=bool(self.lines),
             notice=describe_replaced_actions(dropped_count),
         )
-
-    def _picked_command(self) -> str:
-        """Return the command for "do", which saved sessions and programs use."""
-        verb = self.picks["verb"]
-        key = self.picks["key"]
-        value = self.picks["value"]
-        if verb == "put":
-            return f"put {key} {value}"
-        if verb == "compact":
-            return f"compact {self.revision}"
-        if verb == "get" and self.revision:
-            return f"get {key} at {self.revision}"
-        return f"{verb} {key}"
 
     def _build_film_at_end(self) -> Document:
         return replace(self.build_film(), start=len(self.trace) - 1)
@@ -363,7 +328,7 @@ class Laboratory(ScriptLab):
     def list_settings(self) -> Sequence[Control]:
         """Return the controls that begin with an empty store."""
         scenes = tuple((name, label) for name, (label, _) in SCENES.items())
-        scene_choice = Choice("scene", Words("scenario", "场景"), scenes, self.picks["scene"])
+        scene_choice = Choice("scene", Words("scenario", "场景"), scenes, self._scene)
         return (
             scene_choice,
             *self._build_size_sliders(),

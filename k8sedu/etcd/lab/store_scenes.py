@@ -3,7 +3,6 @@
 from k8sedu.language import Words
 
 KEYS = ("/config", "/hosts", "/jobs", "/nodes/a", "/nodes/b", "/pods/web", "/svc/web")
-VALUES = ("up", "down", "v1", "v2")
 
 SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
     "own": (Words("your commands", "自己的操作"), ()),

@@ -101,8 +101,7 @@ def name_thing(shape: str) -> str:
 
 
 def write_command(action: str, shape: str) -> str:
-    """Return the line for a click. A shape's kind does not matter, so the ids in stored sessions
-    of earlier releases, such as "room/web/app", work too.
+    """Return the line for a click. It uses the name in a shape's id, whatever its kind.
 
     >>> write_command("break readiness", "container/web/app"), write_command("pause", "network/web")
     ('break web/app readiness', 'kill web/pause')

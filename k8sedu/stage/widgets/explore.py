@@ -9,7 +9,7 @@ A laboratory also records its recipe: how it was opened, and all actions since t
 its own Python can open the same laboratory.
 
 In a notebook, the reader's actions are stored and repeated when the cell runs again; see
-`k8sedu.stage.widgets.sessions`. "Start afresh" deletes them.
+`k8sedu.stage.widgets.sessions` and `stored_actions`. Only "start afresh" deletes them.
 
 Left out: undo. For this, a laboratory uses `k8sedu.stage.widgets.history.History`.
 """
@@ -18,7 +18,7 @@ import json
 import os
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import wraps
 from hashlib import sha256
@@ -42,11 +42,13 @@ from k8sedu.stage.widgets.beginning import copy_state
 from k8sedu.stage.widgets.history import UNDO, History
 from k8sedu.stage.widgets.on_screen import OnScreen, shown_part
 from k8sedu.stage.widgets.player import Player
+from k8sedu.stage.widgets.recipes import IGNORED, is_json, keep_unchanged
+from k8sedu.stage.widgets.recipes import RECORDED_CALL as RECORDED_CALL  # noqa: PLC0414 (exported from here)
 from k8sedu.stage.widgets.recipes import Event as Event  # noqa: PLC0414 (exported from here)
 from k8sedu.stage.widgets.recipes import Recipe as Recipe  # noqa: PLC0414 (exported from here)
-from k8sedu.stage.widgets.recipes import is_json, keep_unchanged
 from k8sedu.stage.widgets.run_recipes import find_page_recipe
 from k8sedu.stage.widgets.sessions import Session
+from k8sedu.stage.widgets.stored_actions import BOUNDARY, Replay
 from k8sedu.trace import Trace
 from k8sedu.trace.moments import read_time_us
 
@@ -73,6 +75,8 @@ class Explorer(Player):
     _can_wait = False  # tasks send messages to a lab before it is shown
     kept = traitlets.Int(0).tag(sync=True)
     """The number of actions from an earlier session."""
+    unrestored: traitlets.List[Words] = traitlets.List().tag(sync=True)
+    """The stored actions that could not be repeated, in words. They stay stored."""
     card = traitlets.Dict().tag(sync=True)
     """The task or question beside the picture; see `k8sedu.course.steps.lab_cards`."""
     on_card: Callable[[dict[str, Any]], None] | None = None
@@ -113,6 +117,10 @@ class Explorer(Player):
         """The reader's actions since the laboratory was first shown, including those of earlier
         sessions.
         """
+        self._stored_events: list[Event] = []
+        """The actions up to the end of the last replay, as they were stored."""
+        self._replayed_count = 0
+        """How many of `events` stand for those."""
         self._is_story = is_story
         super().__init__(replace(document, plays=True) if is_story else document)
         if is_story:
@@ -328,8 +336,16 @@ class Explorer(Player):
         """
         if not self.opened:
             return ""
-        result = [self.run_digest] if self.events else []
-        return json.dumps([*self.opened, language(), self.events, *result], ensure_ascii=False)
+        events = self.recorded_events
+        result = [self.run_digest] if events else []
+        return json.dumps([*self.opened, language(), events, *result], ensure_ascii=False)
+
+    @property
+    def recorded_events(self) -> list[Event]:
+        """The events to store. Unlike `events`, they include each restored action in its stored
+        form, even if it has failed.
+        """
+        return [*self._stored_events, *self.events[self._replayed_count :]]
 
     @property
     def run_digest(self) -> str:
@@ -387,6 +403,9 @@ class Explorer(Player):
         start = self._beginning
         self.__dict__.update(copy_state(start.state))
         del self.events[start.events :]
+        self._stored_events = []
+        self._replayed_count = 0
+        self.unrestored = []
         self.kept = 0
         self._actions = []
         if self._session is not None:
@@ -401,12 +420,9 @@ class Explorer(Player):
         if self._session is None and (cell := cell_id()):
             self._session = Session(f"{cell} {self._session_signature()}", Path.cwd())
             self.resume(self._session.recall())
-            if self.kept and not self._has_stored_run(self._session):
+            if self.kept and self._session.had_other_run(self.run_digest):
                 sys.stderr.write(f"{OTHER_RUN.in_()}\n")
         super()._ipython_display_()
-
-    def _has_stored_run(self, session: Session) -> bool:
-        return self._is_repeatable() and not session.had_other_run(self.run_digest)
 
     def _capture_beginning(self) -> Beginning:
         state = copy_state({name: vars(self)[name] for name in self._own_attribute_names})
@@ -426,19 +442,23 @@ class Explorer(Player):
 
     def _is_repeatable(self) -> bool:
         """Return whether the events since the beginning are exactly the reader's stored actions."""
-        return self.events[self._beginning.events :] == self._actions
+        return self.recorded_events[self._beginning.events :] == self._actions
+
+    def replay(self, actions: list[list[Any]], *, draws_each: bool = True) -> list[Event]:
+        """Repeat stored actions, list those that fail in `unrestored`, and return what to store."""
+        earlier_events = self.recorded_events
+        replay = Replay(self, draws_each=draws_each)
+        stored_events = replay.repeat([Event(*action) for action in actions])
+        self._stored_events = [*earlier_events, *stored_events]
+        self._replayed_count = len(self.events)
+        self.unrestored = replay.unrestored
+        return stored_events
 
     def resume(self, actions: list[list[Any]]) -> None:
         """Repeat the actions of an earlier session, which "start afresh" undoes."""
         self._beginning = self._capture_beginning()
-        for number, action in enumerate(actions, start=1):
-            # Only the last action has to draw its film.
-            self.is_resuming = number < len(actions)
-            self._actions.append(Event(*action))
-            with suppress(Exception):  # k8sedu or the reader's files have changed since then
-                self.act(self._actions[-1])
-        self.is_resuming = False
-        self.kept = len(self._actions)
+        self._actions = self.replay(actions, draws_each=False)
+        self.kept = sum(action != BOUNDARY for action in self._actions)
         if self.kept:
             film = self.film
             start = self.pause_step if film.plays else film.start or len(film.frames) - 1
@@ -454,12 +474,6 @@ OTHER_RUN = Words(
     "这不是你上次离开时的运行：k8sedu 或你的文件已经改变，保存的操作现在得到了不同的结果。"
     "你可以从这里继续，或点击“重新开始”。",
 )
-IGNORED = "ignored"
-"""The `action` of an undo with nothing of the reader's to take back."""
-RECORDED_CALL = "told"
-"""The `action` of an event that records a call from Python. The event's `shape` is the name of the
-method, and its `value` contains the arguments as JSON.
-"""
 
 
 def records_call[Opened: Explorer, **P, Result](

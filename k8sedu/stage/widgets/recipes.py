@@ -3,6 +3,15 @@
 import json
 from typing import Any, NamedTuple
 
+PROMPT = "script"
+"""The `control` of a typed line."""
+IGNORED = "ignored"
+"""The `action` of an event without an effect, such as an undo with nothing to take back."""
+RECORDED_CALL = "told"
+"""The `action` of an event that records a call from Python. The event's `shape` is the name of the
+method, and its `value` contains the arguments as JSON.
+"""
+
 
 class Event(NamedTuple):
     """An action of the reader, with its time in the run.

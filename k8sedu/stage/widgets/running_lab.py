@@ -135,7 +135,7 @@ class RunningLab(Explorer):
         """Continue the run, and return its film. At its limit, the run stops with a notice."""
         self._free_past()
         try:
-            # Stored actions are exempt, because an earlier release may have run further.
+            # Stored actions are exempt, so that a saved run is restored to its end.
             if self.is_watched:
                 LAB_STEPS.check("the number of steps", self.steps_per_second * self.end_us / 1e6)
             with pack_old_steps():
@@ -200,7 +200,13 @@ class RunningLab(Explorer):
             if event.control != EXTEND
         )
         position, event = next(actions, (0, None))
-        if event is None or event.control != control or event is not self._last_change:
+        is_restored = position < self._replayed_count
+        if (
+            event is None
+            or is_restored
+            or event.control != control
+            or event is not self._last_change
+        ):
             return None
         self.history.undo()
         self._forget_events(len(self.events) - position)
@@ -222,7 +228,8 @@ class RunningLab(Explorer):
             return
         if self.is_watched and self._is_at_limit:
             return  # repeating a refused extension would give another run
-        if len(self.events) > self._beginning.events and self.events[-1].control == EXTEND:
+        is_own_event = len(self.events) > max(self._beginning.events, self._replayed_count)
+        if is_own_event and self.events[-1].control == EXTEND:
             self._forget_events(1)
         self.events.append(event)
 

@@ -29,6 +29,7 @@ from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_action
 from k8sedu.stage.widgets.lab_runs import LabRun, LiveDrawing, key_of, list_keys
 from k8sedu.stage.widgets.prompts import EXAMPLES_LEAD, PromptGuide, asks_for_help
 from k8sedu.stage.widgets.puzzle_lab import PuzzleLab
+from k8sedu.stage.widgets.recipes import PROMPT as PROMPT  # noqa: PLC0414 (exported from here)
 from k8sedu.stage.widgets.running_lab import (
     EXTEND,
     REMOVE,
@@ -42,7 +43,6 @@ from k8sedu.trace import Frozen, LineRecord, Trace
 from k8sedu.trace.moments import format_exact_time
 from k8sedu.trace.violations import warn_of_violation
 
-PROMPT = "script"
 EXAMPLES = "examples"
 """The browser's request for lines that the reader could type now."""
 LONGER = "longer"

@@ -14,14 +14,16 @@ they have a task or are on a slide. The notebook's own code opens those.
 import base64
 import json
 from collections.abc import Callable
+from dataclasses import replace
 from functools import cache
 from importlib import import_module
 from typing import Any, cast
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.gc_pauses import pause_gc
-from k8sedu.language import language
-from k8sedu.stage.widgets.explore import Event, Explorer, Recipe
+from k8sedu.language import Words, language
+from k8sedu.sim.pins import drop_pins
+from k8sedu.stage.widgets.explore import OTHER_RUN, Explorer, Recipe
 from k8sedu.stage.widgets.run_recipes import FROM_RUN, unpack_argument
 from k8sedu.trace import Trace
 from k8sedu.web.live.cells import run
@@ -56,6 +58,10 @@ on a slide has no tasks, and its expression is in `on`.
 """
 _EVENTS_INDEX = 4
 """The position of the events in a recipe."""
+OTHER_LINKED_RUN = Words(
+    "This link comes from another release of k8sedu, so its actions now have a different result.",
+    "这个链接来自 k8sedu 的另一个版本，其中的操作现在得到了不同的结果。",
+)
 
 
 class RecipeError(K8sEduError, ValueError):
@@ -87,20 +93,21 @@ def open_from_recipe(recipe: str, task_setup: TaskSetup | None = None) -> Explor
         laboratory = _open_from_lesson(task_setup)
     else:
         laboratory = _call_lab(Recipe(name, tuple(positional), keywords))
-    for event in events:
-        laboratory.act(Event(*event))
+    laboratory.replay(events)
     return laboratory
 
 
-def _has_run_of(laboratory: Explorer, recipe: str) -> bool:
-    events, *digest = json.loads(recipe)[_EVENTS_INDEX:]
-    return len(laboratory.events) >= len(events) and digest in ([], [laboratory.run_digest])
+def _note_other_run(laboratory: Explorer, recipe: str, notice: Words) -> None:
+    """Show a notice if the events of a recipe have led to another run than when it was written."""
+    _, *digest = json.loads(recipe)[_EVENTS_INDEX:]
+    if digest not in ([], [laboratory.run_digest]):
+        laboratory.show(replace(laboratory.film, notice=notice))
 
 
 def _call_lab(call: Recipe) -> Explorer:
     package, _, name = call.name.rpartition(".")
     owner = Trace if call.name == FROM_RUN else import_module(f"k8sedu.{package}")
-    keywords = {key: unpack_argument(value) for key, value in call.named.items()}
+    keywords = {key: unpack_argument(value) for key, value in drop_pins(call.named).items()}
     laboratory: Explorer = getattr(owner, name)(*map(unpack_argument, call.positional), **keywords)
     laboratory.opened = laboratory.opened or call  # a lab on a run has no recipe of its own
     return laboratory
@@ -116,18 +123,6 @@ def _open_from_lesson(task_setup: TaskSetup) -> Explorer:
     laboratory.opened = Recipe(FROM_LESSON, (), {})
     laboratory.events.clear()  # the lesson's code repeats these itself
     return laboratory
-
-
-def _open_and_verify(recipe: str, task_setup: TaskSetup | None) -> Explorer:
-    """Open a laboratory from a recipe that an earlier release may have written.
-
-    Raises:
-        RecipeError: the events no longer lead to the same run.
-    """
-    laboratory = open_from_recipe(recipe, task_setup)
-    if _has_run_of(laboratory, recipe):
-        return laboratory
-    raise RecipeError("this release of k8sedu simulates the run in the address differently")
 
 
 class PageLabs:
@@ -163,7 +158,7 @@ class PageLabs:
             self._task_setups[key] = task_setup[0]
         if request and "resume" in request:
             self._resume_lab(key, recipe, step)
-            self._send_state(key, "document", "step", "kept", "recipe")
+            self._send_state(key, "document", "step", "unrestored", "kept", "recipe")
             return
         if request and "code" in request:
             self._run_cell(key, **request)
@@ -180,11 +175,13 @@ class PageLabs:
 
     def _open_from_address(self, key: str, recipe: str, step: int) -> None:
         """Open a laboratory with the recipe from the page's address. Addresses are untrusted, so if
-        the recipe is not valid or no longer gives its run, the current laboratory is kept.
+        the recipe is not valid, the current laboratory is kept.
         """
         previous_lab = self.opened.pop(key, None)
         try:
-            self._register_lab(key, _open_and_verify(recipe, self._task_setups.get(key)))
+            linked_lab = open_from_recipe(recipe, self._task_setups.get(key))
+            _note_other_run(linked_lab, recipe, OTHER_LINKED_RUN)
+            self._register_lab(key, linked_lab)
             laboratory = self._sync_lab(key, recipe, step)
             self._attach_tasks(key, is_attempted=bool(laboratory.events))
         except Exception:  # the page shows every error as one sentence
@@ -193,6 +190,7 @@ class PageLabs:
             self._send_to_page(key, "refused", None)
         else:
             state = {"document": laboratory.document, "step": laboratory.step, "recipe": recipe}
+            state["unrestored"] = laboratory.unrestored
             if getattr(laboratory, "puzzle", None):
                 state["card"] = laboratory.card
             self._send_to_page(key, "state", state)
@@ -216,7 +214,8 @@ class PageLabs:
         laboratory.step = min(step, len(laboratory.film.frames) - 1)
         events = json.loads(recipe)[_EVENTS_INDEX]
         # The first events are the lesson's own, which opening the lab has already repeated.
-        laboratory.resume(events[len(laboratory.events) :])
+        laboratory.resume(events[len(laboratory.recorded_events) :])
+        _note_other_run(laboratory, recipe, OTHER_RUN)
         self._register_lab(key, laboratory)
         self._attach_tasks(key)
 
@@ -271,7 +270,7 @@ class PageLabs:
         lab_key, recipe, step, *lab_tasks = beside
         if any(lab_tasks):
             self._task_setups[lab_key] = lab_tasks[0]
-        # Links to readers' code may use the older name, `laboratory`.
+        # The address of a cell stores the reader's code, which may use either name.
         providers = dict.fromkeys(
             ("lab", "laboratory"), lambda: self._sync_lab(lab_key, recipe, step)
         )

@@ -152,7 +152,7 @@ class RunLaboratory(ScriptLab):
         if any(fault.at_us >= limit_us for fault in faults):
             raise LabActionError(AT_LIMIT.in_())
         ends_us = [super().choose_end_us(faults, now_us)]
-        # The stored actions of `run.lab()` need the margin with which they were recorded.
+        # A lab on a given run, such as a puzzle's, always continues by the same margin.
         if self.opened:
             ends_us += (fault.at_us + self._estimate_effect_us(fault) for fault in faults)
         return min(max(ends_us), limit_us)

@@ -70,7 +70,7 @@ def lab(
         duration_ms=RunLab.future_us // 1_000,
     )
     running_lab = RunLab(run, language=language, pod=pod, profiles=profiles)
-    running_lab.stored_name = "Laboratory"
+    running_lab.stored_name = "Laboratory"  # the name in the files of saved labs
     return running_lab
 
 
