@@ -36,7 +36,7 @@ IN_SMALL = None
 """Each test starts Python in a browser, which takes many seconds, so there is no small version."""
 FIRST_CLICKS: dict[str, dict[str, object]] = {
     "raft.lab": {"action": "stop", "shape": "node/n5"},
-    "etcd.lab": {"control": "command", "value": "put /a 1"},
+    "etcd.lab": {"control": "script", "value": "put /a 1"},
     "etcd.member_lab": {"control": "write"},
     "etcd.request_lab": {"control": "stop_leader"},
     "etcd.term_lab": {"control": "stop_leader"},

@@ -5,10 +5,10 @@ from typing import Any
 import pytest
 from support.picture_laws import said
 from support.running_labs import Reader, check_menus, check_program, check_session
+from support.small_cell import open_small_cell
 
 from k8sedu import borg
 from k8sedu.borg.lab import Laboratory, lab
-from k8sedu.borg.sim.plans import Plan
 from k8sedu.stage.animation.document import Frame
 from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.widgets.explore import Event
@@ -154,7 +154,7 @@ def consequence(laboratory: Laboratory) -> Frame:
 
 def test_the_priority_decides_whether_the_job_gets_a_machine() -> None:
     """On the five machines, web/0 stays pending as batch work and preempts as production."""
-    small = Laboratory(Plan.small())
+    small = open_small_cell()
     small.press("priority", value="110")
     small.press("submit")
     assert consequence(small).scene.title.en == "web/0 stays pending: no machine is feasible"
@@ -198,7 +198,7 @@ def test_an_action_plays_on_to_its_consequence(
 
 def test_a_waiting_task_is_followed() -> None:
     """A click shows why a task waits now, or plays on to its placement; the run stays the same."""
-    small = Laboratory(Plan.small())
+    small = open_small_cell()
     run = small.trace
     small.click("task/api/1", "follow")
     texts = said(consequence(small))

@@ -21,18 +21,12 @@ def control(
 
 
 def test_what_is_picked_is_done() -> None:
-    """The controls of saved sessions still choose a verb, a key and a value, and run them."""
+    """Saved labs contain controls that chose a verb, a key and a value, and ran them."""
     laboratory = etcd.lab()
-    for name, value in (("verb", "put"), ("key", "/jobs"), ("value", "v2"), ("do", None)):
-        control(laboratory, name, value)
-    assert laboratory.lines == ("put /jobs v2",)
-    assert laboratory.trace[-1].frame["keys"]["/jobs"].value == "v2"
-    control(laboratory, "verb", "get")
-    control(laboratory, "revision", 2)
-    control(laboratory, "do")
-    control(laboratory, "verb", "compact")
-    control(laboratory, "do")
-    assert laboratory.lines[1:] == ("get /jobs at 2", "compact 2")
+    picks = [("verb", "put"), ("key", "/jobs"), ("value", "v2"), ("do", None)]
+    picks += [("verb", "get"), ("revision", 2), ("do", None), ("verb", "compact"), ("do", None)]
+    laboratory.resume([[0, 0, None, None, name, value] for name, value in picks])
+    assert laboratory.lines == ("put /jobs v2", "get /jobs at 2", "compact 2")
 
 
 def test_the_lab_opens_on_the_last_answer() -> None:
@@ -57,7 +51,7 @@ def test_looking_back_erases_nothing() -> None:
     """A command that is given on an earlier step runs after all others, and the lab says so."""
     laboratory = etcd.lab(["put /config v1", "put /config v2", "put /hosts up"])
     lines = laboratory.lines
-    control(laboratory, "command", "compact 3", step=3)
+    control(laboratory, "script", "compact 3", step=3)
     assert laboratory.lines == (*lines, "compact 3")
     assert "after 2 later commands" in laboratory.film.notice.en
     film = laboratory.film
@@ -90,8 +84,6 @@ def test_a_click_and_the_handle_read_a_key() -> None:
 def test_a_wrong_command_stays_in_the_prompt() -> None:
     """The reader can correct the command, and the run does not change."""
     laboratory = etcd.lab("put a 1")
-    control(laboratory, "command", "put a")
-    assert "格式应为 'put KEY VALUE" in laboratory.film.notice.zh
     assert "try 'put a new'" in Reader(laboratory).type("put a")
     assert laboratory.lines == ("put a 1",)
 
@@ -103,7 +95,7 @@ def test_a_continued_film_equals_the_whole_one() -> None:
         (*SCENES["compact"][1], *SCENES["txn"][1], *SCENES["split"][1])
     ):
         before = laboratory.film.frames
-        control(laboratory, "command", command)
+        control(laboratory, "script", command)
         assert count_shared_frames(before, laboratory.film.frames) == len(before)
         if number % 5 == 4:
             control(laboratory, "undo")

@@ -20,7 +20,7 @@ Act = dict[str, Any]
 """The fields of an event, without its time."""
 
 FIRST: dict[str, Act] = {
-    "etcd.lab": {"control": "command", "value": "put /a 1"},
+    "etcd.lab": {"control": "script", "value": "put /a 1"},
     "docker.lab": {"control": "run"},
     "protocol.lab": {"action": "timeout", "shape": "timer/p1/done"},
     "kube.practice": {"control": "on"},
@@ -29,7 +29,7 @@ FIRST: dict[str, Act] = {
 """An action for each lab that opens before anything has happened."""
 LATER: dict[str, Act] = {
     "raft.lab": {"control": "stop_leader"},
-    "etcd.lab": {"control": "command", "value": "put /b 2"},
+    "etcd.lab": {"control": "script", "value": "put /b 2"},
     "etcd.lease_lab": {"control": "stop_leader"},
     "etcd.member_lab": {"control": "write"},
     "etcd.request_lab": {"control": "stop_leader"},

@@ -5,7 +5,7 @@ from k8sedu import raft
 from k8sedu.errors import K8sEduError
 from k8sedu.raft.lab import (
     FAULTS,
-    OLDER_ACTIONS,
+    KINDS_OF_ACTIONS,
     SETTINGS,
     Laboratory,
     SceneNameError,
@@ -107,7 +107,7 @@ def requested() -> Trace:
 @pytest.mark.parametrize(
     "action",
     sorted(
-        {action.name for menu in MENUS.values() for action in menu} - {"why"} | {*OLDER_ACTIONS}
+        {action.name for menu in MENUS.values() for action in menu} - {"why"} | {*KINDS_OF_ACTIONS}
     ),
 )
 def test_every_line_of_every_menu_does_something(requested: Trace, action: str) -> None:
@@ -117,7 +117,7 @@ def test_every_line_of_every_menu_does_something(requested: Trace, action: str) 
     do(
         laboratory,
         action,
-        f"message/{number}" if action in ("drop", "delay", "delay_message") else "node/n2",
+        f"message/{number}" if action in ("drop", "delay_message") else "node/n2",
         at_ms=700.5,
     )
     assert len(laboratory.trace.parameters.faults) == 2
@@ -146,7 +146,7 @@ def test_requests_are_counted_on(laboratory: Laboratory) -> None:
 def test_servers_join_learn_and_leave() -> None:
     """A server outside the group can become a learner, then a voter, and leave again."""
     laboratory = lab(size=3, seed=4, spares=1)
-    for at_ms, action in ((600, "learn"), (900, "join"), (1_300, "leave")):
+    for at_ms, action in ((600, "add_learner"), (900, "add_voter"), (1_300, "remove")):
         do(laboratory, action, "node/n4", at_ms=at_ms)
     states = [laboratory.trace.at_ms(time_ms).frame.nodes.n1 for time_ms in (890, 1_290, 1_900)]  # type: ignore[union-attr]
     assert [("n4" in node.learners, "n4" in node.voters) for node in states] == [
@@ -162,8 +162,6 @@ def test_servers_join_learn_and_leave() -> None:
         ("size", 3, lambda p: p.size),
         ("spares", 2, lambda p: p.spares),
         ("delay", 20, lambda p: p.network.delay_ms[1]),
-        ("timeout", 300, lambda p: p.config.election_ticks_min),
-        ("range", 0, lambda p: p.config.election_ticks_max - p.config.election_ticks_min),
         ("pre_vote", True, lambda p: p.config.pre_vote),
         ("check_quorum", True, lambda p: p.config.check_quorum),
         ("clients", True, lambda p: p.clients.count > 0),
@@ -179,10 +177,7 @@ def test_settings_hold_from_the_beginning(
     assert read(laboratory.trace.parameters) == value  # type: ignore[operator]
     assert laboratory.trace.seed == 7
     shown = {shown.id: shown for shown in laboratory.film.controls}
-    if control in ("timeout", "range"):  # the controls of earlier releases, in stored sessions
-        assert shown["timeouts"].value == {"timeout": (300, 450), "range": (150, 150)}[control]
-    else:
-        assert shown[control].value == value  # type: ignore[union-attr]
+    assert shown[control].value == value  # type: ignore[union-attr]
 
 
 def test_a_smaller_group_forgets_faults_of_servers_that_are_gone(laboratory: Laboratory) -> None:

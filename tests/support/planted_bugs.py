@@ -127,12 +127,6 @@ BUGS = {
         "if key.endpoint in endpoints:",
         "tests/kube/proxy/views/runs/test_film.py::test_a_lost_connection_has_a_cross_at_the_dead_pod",
     ),
-    "the rules change before the slice": Bug(
-        "k8sedu/kube/proxy/views/service/steps.py",
-        'rules=before.rules._replace(is_stale=is_stale), acting="slice"',
-        'rules=after.rules, acting="slice"',
-        "tests/kube/proxy/lab/older/test_laboratory.py::test_a_probe_changes_the_pod_then_the_slice_then_the_rules",
-    ),
     "a rule has the wrong probability": Bug(
         "k8sedu/kube/proxy/views/service/words.py",
         "    remaining = len(peers) - peers.index(endpoint)\n",

@@ -5,11 +5,8 @@ Its methods add an action just after a time, and remove all later actions.
 
 from typing import NamedTuple
 
-from k8sedu.borg import small_cell
 from k8sedu.borg.cluster_state.bands import is_prod
-from k8sedu.borg.faults import FAULTS
 from k8sedu.borg.job_lines import USER
-from k8sedu.borg.master.borgmaster import MASTER, SCHEDULER
 from k8sedu.borg.sim import BorgRunError, call_of, simulate
 from k8sedu.borg.sim.own_scorer import ScorerSetting
 from k8sedu.sim.faults import Fault
@@ -59,12 +56,7 @@ class Draft(NamedTuple):
 
 
 class Plan(NamedTuple):
-    """Everything that a run depends on.
-
-    >>> plan = Plan.new(seed=5).until(6_000_000)
-    >>> plan.with_fault("crash", "m2", now_us=6_000_000).faults[0].format()
-    'at 6000.001 crash m2'
-    """
+    """Everything that a run depends on."""
 
     workload: Workload
     seed: int = 5
@@ -87,11 +79,6 @@ class Plan(NamedTuple):
         plan_fields = {name: settings.pop(name) for name in cls._fields if name in settings}
         plan = cls(seed=run.seed, faults=call.faults, settings=Frozen(settings), **plan_fields)
         return plan._replace(duration_ms=run.parameters.duration_ms)
-
-    @classmethod
-    def small(cls) -> Plan:
-        """Return a plan for the five machines of `small_cell`, to which you submit its job web."""
-        return cls(small_cell.workload(), seed=small_cell.SEED, template=small_cell.WEB)
 
     @classmethod
     def new(cls, *, seed: int = 5, workload: Workload | None = None) -> Plan:
@@ -139,40 +126,3 @@ class Plan(NamedTuple):
         if not isinstance(job, Job):
             raise BorgRunError(f"job is {job!r}, expected a k8sedu.workload.Job")
         return self._replace(template=Workload.of(self.workload.machines, [job]).jobs[0])
-
-    def until(self, now_us: int) -> Plan:
-        """Return the plan without the actions after `now_us`, and with at least `FUTURE_MS` left to
-        run.
-        """
-        jobs = tuple(job for job in self.jobs if job.arrival_ms * 1_000 <= now_us)
-        faults = tuple(fault for fault in self.faults if fault.at_us <= now_us)
-        scorers = tuple((at_ms, name) for at_ms, name in self.scorers if at_ms * 1_000 <= now_us)
-        duration_ms = max(self.duration_ms, now_us // 1_000 + FUTURE_MS)
-        return self._replace(jobs=jobs, faults=faults, scorers=scorers, duration_ms=duration_ms)
-
-    def with_fault(self, kind: str, name: str, *, now_us: int) -> Plan:
-        """Add a fault that affects a machine or replica now: "crash", "restart", "pause" or
-        "resume".
-        """
-        plan = self.until(now_us)
-        fault = FAULTS[kind](name, at_ms=(now_us + 1) / 1_000)
-        return plan._replace(faults=(*plan.faults, fault))
-
-    def without_master(self, *, now_us: int) -> Plan:
-        """Stop the current master now."""
-        return self.with_fault("crash", MASTER, now_us=now_us)
-
-    def with_scheduler(self, *, works: bool, now_us: int) -> Plan:
-        """Start or stop the scheduler now."""
-        return self.with_fault("restart" if works else "crash", SCHEDULER, now_us=now_us)
-
-    def with_scorer(self, scorer: str, *, now_us: int) -> Plan:
-        """Use a different scorer from the next millisecond onward."""
-        plan = self.until(now_us)
-        return plan._replace(scorers=(*plan.scorers, (now_us // 1_000 + 1, scorer)))
-
-    def with_job(self, draft: Draft, *, now_us: int) -> Plan:
-        """Submit the draft as `USER` in the next millisecond."""
-        plan = self.until(now_us)
-        job = draft.make_job(len(plan.jobs) + 1, self.template)
-        return plan._replace(jobs=(*plan.jobs, job._replace(arrival_ms=now_us // 1_000 + 1)))

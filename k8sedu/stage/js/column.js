@@ -112,8 +112,9 @@ export class Column {
   /** List the saved actions that the lab could not repeat. */
   listUnrestored() {
     const { player } = this;
-    /** @type {string[]} */
-    const actions = (player.model.get("unrestored") ?? []).map((/** @type {string[]} */ words) => player.say(words));
+    /** @type {[string, string][]} */
+    const wordings = player.model.get("unrestored") ?? [];
+    const actions = wordings.map(([english, chinese]) => (player.language === "zh" ? chinese : english));
     const heading = player.word("unrestored");
     const content = JSON.stringify([heading, actions]);
     if (content === this.unrestoredShown) return; // the reader may be scrolling through the list

@@ -26,7 +26,7 @@ class Replay:
     """The repetition of stored actions in a lab, which is an `Explorer`."""
 
     def __init__(self, lab: Any, *, draws_each: bool) -> None:
-        """Begin with the lab as it was opened. Without `draws_each`, only the end has to be drawn."""
+        """Begin with the lab as it was opened. Without `draws_each`, only the end is drawn."""
         self.lab = lab
         self._draws_each = draws_each
         self._is_film_stale = False
@@ -115,13 +115,21 @@ class Replay:
         }
         key = key_of(event)
         label = labels.get(key) or stored_forms.LABELS.get(key) or key.rpartition(":")[2]
-        is_click = event.action not in (None, RECORDED_CALL)
-        subject = (event.shape or "").partition("/")[2] if is_click else event.value
-        if subject in (None, "") or subject is True:
+        subject = _name_subject(event)
+        if not subject:
             return as_bilingual(label)
-        text = " ".join(str(subject).split())
+        text = " ".join(subject.split())
         if len(text) > MAX_VALUE_LENGTH:
             text = f"{text[:MAX_VALUE_LENGTH]}…"
         if key == PROMPT:
             return as_bilingual(text)
         return say("{label}: {text}", "{label}：{text}", label=label, text=text)
+
+
+def _name_subject(event: Event) -> str:
+    """Return the clicked thing, the value of a control, or the arguments of a call."""
+    if event.action == RECORDED_CALL:
+        return str(event.value).strip("[]{}, ")
+    if event.action:
+        return (event.shape or "").partition("/")[2]
+    return "" if event.value is None or event.value is True else str(event.value)

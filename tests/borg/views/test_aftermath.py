@@ -5,10 +5,10 @@ from random import Random
 
 import pytest
 from support.picture_laws import said
+from support.small_cell import open_small_cell
 
 from k8sedu.borg.lab import Laboratory, lab
 from k8sedu.borg.lab.controls import MENUS
-from k8sedu.borg.sim.plans import Plan
 from k8sedu.stage.animation.document import Frame
 
 TASK = r"[\w-]+/\d+"
@@ -23,7 +23,7 @@ def act(cell: Laboratory, machine: str, action: str) -> Frame:
 
 def test_the_summary_follows_the_tasks_of_the_machine() -> None:
     """It says who has lost m5, who was displaced, why web/0 waits, and who gets m5 back."""
-    cell = Laboratory(Plan.small())
+    cell = open_small_cell()
     cell.press("submit")
     frame = act(cell, "m5", "crash")
     assert frame.scene.title.en == "m5 is down, so ads/0 and web/0 need a new machine"
@@ -40,7 +40,7 @@ def test_the_summary_follows_the_tasks_of_the_machine() -> None:
 def test_a_summary_agrees_with_the_run(seed: int) -> None:
     """After random actions, every task in the title and the caption is where they say it is."""
     rng = Random(seed)
-    cell = lab(seed=seed) if seed % 2 else Laboratory(Plan.small())
+    cell = lab(seed=seed) if seed % 2 else open_small_cell()
     if seed % 2:
         cell.stand_at(8_000_000)
     frame, summaries = cell.film.frames[cell.pause_step], 0

@@ -116,13 +116,14 @@ def test_the_handle_of_the_trees_reads_the_past():
     assert lab.trace.where("client_reply")[-1].detail.answer == "2"
 
 
-def test_older_programs_reach_the_trees_of_one_store():
-    """So do their stored actions."""
-    pressed = open_lab("trees")
-    pressed.press("command", value="put b 1")
-    resumed = open_lab("trees")
-    resumed.resume([list(event) for event in pressed.events])
-    assert pressed.lines[-2:] == resumed.lines[-2:] == ("put n1 2", "put b 1")
+def test_the_stored_commands_of_a_single_store_become_requests():
+    """They follow the script in their order. A cluster has no setting for the size of a tree."""
+    lab = open_lab("trees")
+    actions = [("command", "put b 1"), ("order", 3), ("command", "delete b")]
+    lab.resume([[10_000, 2, None, None, control, value] for control, value in actions])
+    lines = [(line.arguments.data, line.outcome) for line in lab.trace.script[-2:]]
+    assert lines == [("put b 1", "done"), ("delete b", "done")]
+    assert [words.en for words in lab.unrestored] == ["children per node: 3"]
 
 
 @in_every_view

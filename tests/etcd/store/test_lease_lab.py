@@ -85,18 +85,18 @@ def test_the_leader_goes_and_the_lease_lives_longer() -> None:
     assert end_ms(crash=True) > end_ms(crash=False) + 1_000
 
 
-def test_the_picture_does_what_the_methods_do() -> None:
-    """Choices and buttons give the same run as the corresponding methods."""
-    by_hand, by_click = etcd.lease_lab(), etcd.lease_lab()
-    by_hand.grant(8, ttl_s=4, client="c2")
-    by_hand.attach("/svc/web", 8, client="c2")
-    by_hand.keep(8, client="c2")
-    by_hand.crash()
-    for control, value in (("client", "c2"), ("lease", "8"), ("ttl_s", 4), ("key", "/svc/web")):
-        do(by_click, control=control, value=value)
-    for button in ("grant", "attach", "keep", "crash_leader"):
-        do(by_click, control=button)
-    assert by_click.trace.digest() == by_hand.trace.digest()
+def test_stored_choices_and_buttons_become_lines() -> None:
+    """They belong to an empty cluster, on which the lab opened when it had these controls."""
+    laboratory = etcd.lease_lab()
+    actions = [("client", "c2"), ("lease", "8"), ("ttl_s", 4), ("key", "/svc/web")]
+    actions += [(button, None) for button in ("grant", "attach", "keep", "crash_leader")]
+    laboratory.resume([[1_000_000, 0, None, None, control, value] for control, value in actions])
+    assert [line.text for line in laboratory.trace.script[1:]] == [
+        "c2: grant 8 4",
+        "c2: put /svc/web up lease 8",
+        "c2: keep 8",
+        "crash n1",
+    ]
 
 
 def test_menus_of_clocks_clients_and_members() -> None:
@@ -108,7 +108,7 @@ def test_menus_of_clocks_clients_and_members() -> None:
         "lease",
         "up",
     }
-    do(laboratory, action="leave", shape="lease/7")
+    do(laboratory, action="stop_renewing", shape="lease/7")
     assert laboratory.scenario.faults[-1].arguments == {"data": "leave 7", "node": "c1"}
     do(laboratory, action="crash", shape="member/n2")
     assert laboratory.trace.where("crash")[-1].actor == "n2"
@@ -125,7 +125,7 @@ def test_undo_and_running_on() -> None:
     laboratory.crash("c2")
     laboratory.undo()
     assert laboratory.trace is before
-    do(laboratory, control="crash")
+    do(laboratory, control="kill_client")
     do(laboratory, control="undo")
     assert laboratory.trace is before
     do(laboratory, control="longer")
@@ -157,7 +157,7 @@ def test_every_ready_plan_runs(scene: str) -> None:
     assert [control.value for control in laboratory.film.controls if control.id == "scene"] == [
         scene
     ]  # type: ignore[union-attr]  # a choice
-    do(laboratory, control="crash")
+    do(laboratory, control="kill_client")
     assert [control.value for control in laboratory.film.controls if control.id == "scene"] == [
         "own"
     ]  # type: ignore[union-attr]

@@ -27,10 +27,7 @@ SUBJECT = Subject(
         "kube/views/explaining/losses.py",
         "kube/views/explaining/services.py",
     ),
-    skipped_files=(
-        "kube/proxy/views/service/steps.py",  # only the frozen lab uses it
-        "kube/proxy/views/shop/*.py",
-    ),
+    skipped_files=("kube/proxy/views/shop/*.py",),
     labs=(
         "service.lab()",
         'service.lab(mode="ipvs", pods=1)',

@@ -11,12 +11,11 @@ from typing import Any
 import IPython
 import pytest
 
-from k8sedu import borg, docker, etcd, kube, mesos, raft, set_defaults
+from k8sedu import docker, etcd, kube, mesos, raft
 from k8sedu.host.running_notebook import cell_id
 from k8sedu.stage import Explorer
 from k8sedu.stage.widgets import explore
 from k8sedu.stage.widgets.sessions import FILE, Session
-from k8sedu.web.live.laboratories import open_from_recipe
 
 Shown = Callable[[Explorer], Explorer]
 
@@ -45,7 +44,7 @@ RUN = {"control": "run", "value": True}
 LABORATORIES: dict[str, tuple[Callable[[], Any], tuple[dict[str, Any], ...]]] = {
     "docker": (docker.lab, ({"control": "image", "value": "redis"}, RUN, RUN)),
     "mesos": (mesos.lab, ({"control": "A/cpu", "value": 3}, {"control": "B/cpu", "value": 2})),
-    "etcd": (etcd.lab, ({"control": "key", "value": "/jobs"}, {"control": "do", "value": True})),
+    "etcd": (etcd.lab, ({"control": "script", "value": "put a 1"}, {"control": "put"})),
     "raft": (
         lambda: raft.lab(size=3, seed=7, duration_ms=500),
         ({"control": "request", "value": True},),
@@ -207,16 +206,34 @@ def test_a_session_says_if_a_newer_release_changes_its_run(
     assert "not the run that you left" in capsys.readouterr().err
 
 
-def test_a_session_says_if_an_action_cannot_be_repeated(
-    shown: Shown, capsys: pytest.CaptureFixture[str]
-) -> None:
-    """Files of 0.3.0 have no digest, but a failed action shows that the run is different."""
-    opened, actions = LABORATORIES["raft"]
-    click(shown(opened()), **actions[0])
-    (key,) = json.loads(Path(FILE).read_text(encoding="utf-8"))["sessions"]
-    Session(key, Path.cwd()).keep([[1_000, 0, "stop", "node/n9"]])
-    shown(opened())
-    assert "not the run that you left" in capsys.readouterr().err
+def test_an_action_that_cannot_be_repeated_is_listed_and_kept(shown: Shown) -> None:
+    """Its undo does not take back the action before it, whereas the reader's next undo does."""
+    key = shown(raft.lab(size=3))._session.key
+    actions = [
+        [1_000, 0, "crash", "node/n1", None, None, False],
+        [2_000, 0, "crash", "node/n9", None, None, False],
+        [2_000, 0, None, None, "undo", True, False],
+        [3_000, 0, None, None, "script", "dance n2", False],
+    ]
+    Session(key, Path.cwd()).keep(actions)
+    laboratory = shown(raft.lab(size=3))
+    assert [line.text for line in laboratory.trace.script] == ["crash n1"]
+    assert [words.en for words in laboratory.unrestored] == ["crash: n9", "undo", "dance n2"]
+    assert laboratory.unrestored[1].zh == "撤销"
+    click(laboratory, control="undo")
+    assert Session(key, Path.cwd()).recall()[:4] == actions
+    later = shown(raft.lab(size=3))
+    assert (len(later.trace.script), later.kept, len(later.unrestored)) == (0, 5, 3)
+    later.start_afresh()
+    assert (later.unrestored, later.recorded_events) == ([], [])
+
+
+def test_the_picture_shows_the_last_action_that_was_restored(shown: Shown) -> None:
+    """A cluster draws only at the end of a replay, which here is an action that fails."""
+    laboratory = kube.lab(requests_per_s=0, nodes=1)
+    cordon = [1_000_000, 0, "cordon", "node/node-1"]
+    laboratory.resume([cordon, [1_000_000, 0, None, None, "retired", True]])
+    assert "cordon node-1" in laboratory.film.script.lines[-1].text
 
 
 def test_a_new_edition_of_a_lesson_changes_its_lab(shown: Shown) -> None:
@@ -232,34 +249,3 @@ def test_a_new_edition_of_a_lesson_changes_its_lab(shown: Shown) -> None:
     reopened = shown(docker.lab())
     click(reopened, **RUN)
     assert reopened.trace == first.trace
-
-
-EARLIER = {
-    "borg.lab": (
-        [[3_000_000, 5, None, None, "submit", True], [4_000_000, 9, "crash", "machine/m2"]],
-        "c110dfe8e74cd159",
-    ),
-    "etcd.lease_lab": ([[210_198, 1, "told", "crash", None, '[["n1"], {}]']], "653a9a36a3e47c17"),
-}
-"""Lab → actions in release 0.3.0, which opened it on another run, and the digest that it gave."""
-
-
-@pytest.mark.parametrize("name", EARLIER)
-def test_actions_of_an_earlier_release_keep_their_run(shown: Shown, name: str) -> None:
-    """An address and a session give the run of that release, also after one more action."""
-    set_defaults("0.3.0")  # the digest includes the release of etcd
-    actions, digest = EARLIER[name]
-
-    def has_digest(lab) -> bool:
-        # Borg's job is now a script line. The plan has it in the workload, as that release had.
-        run = lab.plan.run() if name == "borg.lab" else lab.trace
-        return run.digest().startswith(digest) and run.fork_point(lab.trace) == len(lab.trace)
-
-    assert has_digest(open_from_recipe(json.dumps([name, [], {}, "en", actions])))
-    opened = {"borg.lab": borg.lab, "etcd.lease_lab": etcd.lease_lab}[name]
-    key = shown(opened())._session.key
-    Path(FILE).write_text(json.dumps({"format": 1, "sessions": {key: actions}}), encoding="utf-8")
-    laboratory = shown(opened())
-    assert has_digest(laboratory)
-    click(laboratory, control="priority" if name == "borg.lab" else "ttl_s", value=10)
-    assert has_digest(shown(opened()))

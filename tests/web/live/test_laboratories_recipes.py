@@ -60,16 +60,28 @@ def test_what_a_program_does_in_a_laboratory_is_in_its_recipe(changed: Callable[
     assert encode(open_from_recipe(laboratory.recipe).film) == encode(laboratory.film)
 
 
-def test_an_address_opens_only_the_run_that_it_was_made_for() -> None:
-    """An address of another release is refused if its actions now give a different run."""
+def test_an_address_says_what_has_changed_since_it_was_made() -> None:
+    """It opens with another run or a failed action, and is refused only if it is damaged."""
 
-    def opens(recipe: list[Any]) -> bool:
+    def open_address(recipe: list[Any]) -> tuple[str, str, list[Any]]:
         posted: list[str] = []
-        PageLabs(posted.append).hear(json.dumps(["0", json.dumps(recipe), 0, {"show": True}]))
-        return bool(json.loads(posted[-1])[1] == "state")
+        page = PageLabs(posted.append)
+        page.hear(json.dumps(["0", json.dumps(recipe), 0, {"show": True}]))
+        _, kind, state = json.loads(posted[-1])
+        if kind == "refused":
+            return kind, "", []
+        return kind, str(page.opened["0"].film.notice), state["unrestored"]
 
     *opening, events, digest = json.loads(_containers().recipe)
-    assert opens([*opening, events, digest])
-    assert not opens([*opening, events, "the digest of another run"])
-    assert opens([*opening, events])  # as 0.3.0 wrote it
-    assert not opens([*opening, [*events, Event(0, 0, "told", "explode", value="[[], {}]")]])
+    assert open_address([*opening, events, digest]) == ("state", "", [])
+    assert open_address([*opening, events]) == ("state", "", [])
+    assert "different result" in open_address([*opening, events, "another digest"])[1]
+    call = Event(0, 0, "told", "explode", value="[[], {}]")
+    assert open_address([*opening, [*events, call]])[2] == [["explode", "explode"]]
+    assert open_address([*opening, [[0] * 9]])[0] == "refused"
+
+
+def test_an_address_may_name_the_models_of_a_release() -> None:
+    """It opens on today's models."""
+    recipe = ["kube.lab", [""], {"nodes": 1, "defaults": "0.8.0", "is_corrected": True}, "en", []]
+    assert open_from_recipe(json.dumps(recipe)).opened.named == {"nodes": 1}

@@ -5,7 +5,7 @@ A `Moment` says how far the cycle has come, and its board reveals the results up
 """
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from k8sedu.kube.scheduler.explain.explanation import Explanation
@@ -58,7 +58,6 @@ class CycleBoards:
         explanation: the explanation for the Pod.
         preemption: the result of PostFilter, if it has run.
         limit: the most nodes that are drawn. From `MAX_ROWS` on, nodes share lines instead.
-        menus: node → its menu in a lab.
     """
 
     def __init__(
@@ -67,7 +66,6 @@ class CycleBoards:
         preemption: Any = None,
         *,
         limit: int = MAX_ROWS,
-        menus: Mapping[str, str] | None = None,
     ) -> None:
         self.explanation = explanation
         self.preemption = preemption
@@ -101,7 +99,7 @@ class CycleBoards:
         self._footnotes = tuple(note_selected_pods([explanation.pod], pods_with_owners))
         # These nodes get a row first, so the best choice of four must precede that of six.
         self.first = (*always_shown, *shown_nodes(explanation, 4), *shown_nodes(explanation, 6))
-        self.rows = list(self._build_rows(names, menus or {}))
+        self.rows = list(self._build_rows(names))
         self._feasible = set(explanation.feasible)
         self._rejections = {
             name: self.filters.index(status.plugin) + 1 if status.plugin in self.filters else 0
@@ -150,7 +148,7 @@ class CycleBoards:
         )
         return self._add_outcome(board, moment)
 
-    def _build_rows(self, names: list[str], menus: Mapping[str, str]) -> Iterator[Row]:
+    def _build_rows(self, names: list[str]) -> Iterator[Row]:
         explanation = self.explanation
         for name in names:
             tasks = tuple(self._pods[info.key] for info in explanation.residents.get(name, ()))
@@ -167,7 +165,7 @@ class CycleBoards:
             )
             details: tuple[tuple[str | Words, str | Words], ...] = (*zone, *results)
             _, limit = explanation.usage[name]["pods"]
-            row = Row(name, capacity, tasks, details=details, menu=menus.get(name), pod_limit=limit)
+            row = Row(name, capacity, tasks, details=details, pod_limit=limit)
             yield self._labels.describe(row, explanation.node_objects[name])
 
     def _is_rejected(self, name: str, moment: Moment) -> bool:

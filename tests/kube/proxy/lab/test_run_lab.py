@@ -5,7 +5,6 @@ from support.picture_laws import broken, said, shown
 from support.running_labs import Reader, check_menus, check_program, check_session
 
 from k8sedu import service
-from k8sedu.kube.proxy.lab import Laboratory
 from k8sedu.limits import PROXY_DURATION
 from k8sedu.stage.animation.splice import count_shared_frames
 
@@ -138,12 +137,19 @@ def test_the_lab_stops_at_the_limit_of_a_run(monkeypatch):
     assert reader.lines == ["at 2s rollout"]
 
 
-def test_an_older_program_reaches_the_lab_without_time():
-    """Only that lab has a Pod with this address."""
+def test_stored_chapters_become_lines():
+    """That lab had two nodes. Acting in an earlier chapter replaced the later ones."""
     lab = service.lab()
-    lab.click("pod/10.244.2.10:8080", "kill")
-    assert isinstance(lab, Laboratory)
-    assert lab.state.dead == {"10.244.2.10:8080"}
+    lab.resume(
+        [
+            [90_000_000, 0, "kill", "pod/10.244.1.11:8080"],
+            [190_000_000, 0, None, None, "scale", 5],
+            [190_000_000, 0, "unready", "pod/10.244.2.10:8080"],
+            [290_000_000, 0, None, None, "open", True],
+        ]
+    )
+    assert [line.text for line in lab.trace.script] == ["kill web-3", "unready web-2"]
+    assert lab.unrestored == [("Open connections", "发起连接")]
 
 
 def test_only_lost_connections_bounce():

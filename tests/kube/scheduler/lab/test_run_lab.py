@@ -7,6 +7,7 @@ from support.puzzle_beds import make_online
 from support.running_labs import Reader, check_menus, check_program, check_session
 
 from k8sedu import scheduler
+from k8sedu.errors import K8sEduError
 from k8sedu.kube.scheduler.builders import budget, node, pod
 from k8sedu.kube.scheduler.sim import live
 from k8sedu.kube.scheduler.sim.pod_lines import PodLine
@@ -165,6 +166,21 @@ def test_fast_failover_replaces_pods_in_seconds():
     assert 8_000 < lab.trace.where("create")[0].time_ms < 14_000
 
 
+@pytest.mark.parametrize(
+    ("arguments", "problem"),
+    [
+        ({"objects": [node("Not valid")]}, 'Node "Not valid" is invalid'),
+        ({"objects": [pod("web")]}, "got no node"),
+        ({"pod": ""}, "got nothing, expected one Pod"),
+        ({"profiles": [scheduler.default_profile().named("most")]}, "two profiles are named"),
+    ],
+)
+def test_an_argument_that_cannot_run_is_an_error(arguments, problem):
+    """That includes an object which the API server rejects."""
+    with pytest.raises(K8sEduError, match=problem):
+        scheduler.lab(**arguments)
+
+
 @pytest.mark.parametrize(("started", "victim"), [("1s", "first"), ("9s", "second")])
 def test_the_youngest_of_equal_victims_is_preempted(started, victim):
     """The start times in the manifests decide, in the preview and in the run."""
@@ -221,7 +237,18 @@ def test_a_quick_click_keeps_the_pod_of_the_previous_one():
     assert [line.kind for line in lab.trace.script] == ["create"] * 3
 
 
-def test_the_example_has_no_twin_of_web_0():
-    """Its two Pods named web are easy to tell apart."""
-    pods = scheduler.lab().trace[-1].frame.more.pods
-    assert {key for key in pods if "web" in key} == {"default/web-0", "default/web-9"}
+def test_a_stored_action_finds_the_renamed_pod_of_the_example():
+    """Release 0.8.0 called it web-00."""
+    lab = scheduler.lab()
+    lab.resume([[0, 0, "delete", "node/n4/pod/web-00"]])
+    assert (lab.trace.script[-1].text, lab.trace.script[-1].outcome) == ("delete web-9", "done")
+
+
+def test_a_stored_taint_replaces_the_previous_one():
+    """The lab without time had one taint for each node, and undo took back an edit of the Pod."""
+    lab = open_small()
+    clicks = [[90_000_000, 0, effect, "node/b1"] for effect in ("NoSchedule", "PreferNoSchedule")]
+    edits = [[90_000_000, 0, None, None, control, 100] for control in ("cpu", "undo")]
+    lab.resume([*clicks, *edits])
+    assert lab.trace[-1].frame.more.nodes.b1.taints == ("mine=yes:PreferNoSchedule",)
+    assert lab.film.controls[0].value == open_small().film.controls[0].value

@@ -1,28 +1,52 @@
-"""Where the scheduler lab stops, the reason that it gives is the one that decides."""
+"""At the end of a scheduling cycle, the reason that the picture gives is the one that decides."""
 
 import re
 from random import Random
+from types import SimpleNamespace
 
 import pytest
 from support.picture_laws import broken, said, shown
 
 from k8sedu.kube import scheduler
+from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.scheduler import builders
-from k8sedu.kube.scheduler.lab.older import laboratory
-from k8sedu.kube.scheduler.lab.older.laboratory import Laboratory
+from k8sedu.kube.scheduler.attempts import find_victims
+from k8sedu.kube.scheduler.lab.example import build_example
+from k8sedu.kube.scheduler.lab.settings import PROFILES
+from k8sedu.kube.scheduler.state.cluster import Cluster
 from k8sedu.kube.scheduler.views.node_rows import SHORT_PLUGIN_NAMES
+from k8sedu.releases import KUBERNETES
 from k8sedu.stage.animation.document import Frame
 
 BEATS = re.compile(r"(\w+) beats (\w+) by (\d+), (mainly )?because (.*) \(\2: (\w+) −(\d+)")
 
 
-def stop(lab: Laboratory) -> Frame:
-    """Return the frame at which a lab pauses."""
-    return lab.film.frames[lab.pause_step]
+def schedule(objects, pod, profile_name="least"):
+    """Return one Pod's explanation, its preemption if no node fits, and their film."""
+    cluster = Cluster(objects)
+    profile = PROFILES[profile_name](KUBERNETES)
+    explanation = scheduler.explain(pod, cluster, profile)
+    preemption = None if explanation.feasible else find_victims(pod, cluster, profile)
+    film = scheduler.views.cycle_film(explanation, preemption=preemption)
+    running = [item for item in objects if isinstance(item, Pod)]
+    return SimpleNamespace(
+        explanation=explanation, preemption=preemption, film=film, running=running
+    )
 
 
-def random_lab(seed: int) -> Laboratory:
-    """Return a lab with a random cluster, profile and Pod."""
+def schedule_example(cpu="500m"):
+    """Schedule a Pod in the cluster of the lab."""
+    pod = builders.pod("web-1", cpu=cpu, memory="1Gi", labels={"app": "web"})
+    return schedule(build_example(), pod)
+
+
+def stop(cycle) -> Frame:
+    """Return the last frame."""
+    return cycle.film.frames[-1]
+
+
+def schedule_random(seed: int):
+    """Schedule a random Pod in a random cluster, with a random profile."""
     rng = Random(seed)
     objects = [builders.budget("keep", {"app": "db"}, allowed=0)]
     for node in (f"n{number}" for number in range(rng.randint(2, 5))):
@@ -42,14 +66,13 @@ def random_lab(seed: int) -> Laboratory:
         ]
     priority = rng.choice([0, 100, 1000, 1000])
     cpu = "3800m" if seed % 2 else "500m"
-    lab = laboratory.lab(objects, pod=builders.pod("new", cpu=cpu, priority=priority))
-    lab.press("profile", value=rng.choice(["least", "most", "ratio"]))
-    return lab
+    pod = builders.pod("new", cpu=cpu, priority=priority)
+    return schedule(objects, pod, rng.choice(["least", "most", "ratio"]))
 
 
-def test_the_lab_opens_with_the_plugin_that_beats_the_runner_up() -> None:
+def test_the_caption_names_the_plugin_that_beats_the_runner_up() -> None:
     """Both nodes have 300 for their taints; only plugins that make a difference are listed."""
-    frame = stop(laboratory.lab())
+    frame = stop(schedule_example())
     assert frame.scene.caption.en == (
         "n4 beats n6 by 12, because it stays emptier (n6: NodeResourcesFit −18, others +6)."
     )
@@ -60,7 +83,7 @@ def test_the_lab_opens_with_the_plugin_that_beats_the_runner_up() -> None:
 
 def test_each_loser_shows_the_plugin_that_costs_it_most() -> None:
     """n5 loses by its taint, although NodeResourcesFit decides between the best two."""
-    texts = said(stop(laboratory.lab()))
+    texts = said(stop(schedule_example()))
     assert texts["score/n5/term"] == "Taints 0 < 300"
     best, second = (
         int(texts[f"score/{n}/term"].removeprefix("ResourcesFit")) for n in ("n4", "n6")
@@ -73,22 +96,22 @@ def test_a_small_victim_is_named_and_the_deciding_starts_are_shown() -> None:
     objects = [builders.node("n1"), builders.node("n2")]
     objects.append(builders.pod("older-batch", node="n1", cpu="500m", started_ms=2_000))
     objects.append(builders.pod("newer-batch", node="n2", cpu="500m", started_ms=7_000))
-    lab = laboratory.lab(objects, pod=builders.pod("new", cpu="3800m", priority=1000))
-    texts = said(stop(lab))
+    cycle = schedule(objects, builders.pod("new", cpu="3800m", priority=1000))
+    texts = said(stop(cycle))
     assert texts["node/n2/pod/newer-batch/name"] == "newer-batch · 0"
     whole = " ".join(texts.values())
     assert "fits without newer-batch (priority 0, started at 7 s)" in whole
     assert "started earlier, at 2 s" in whole
-    assert broken(lab.film, most=3) == []
+    assert broken(cycle.film, most=3) == []
 
 
 def test_a_priority_on_a_pod_is_explained() -> None:
     """Priorities appear only where preemption needs them, and then the heading names them."""
-    lab = laboratory.lab()
-    assert not any(" · " in text for text in said(stop(lab)).values())
-    lab.press("cpu", value=3700)
-    assert {"db-1 · 500", "Pod · priority"} <= set(said(stop(lab)).values())
-    assert broken(lab.film, most=3) == []
+    cycle = schedule_example()
+    assert not any(" · " in text for text in said(stop(cycle)).values())
+    cycle = schedule_example(cpu="3700m")
+    assert {"db-1 · 500", "Pod · priority"} <= set(said(stop(cycle)).values())
+    assert broken(cycle.film, most=3) == []
 
 
 def signed(text: str) -> list[int]:
@@ -100,10 +123,10 @@ def test_the_scores_on_screen_are_those_of_the_plugins() -> None:
     """In every form and language, a node has its total and its points in one plugin."""
     plugins = {short: plugin for plugin, short in SHORT_PLUGIN_NAMES.items()}
     checked = 0
-    for lab in (laboratory.lab(), *map(random_lab, range(0, 24, 2))):
-        explanation = lab.explanation
+    for cycle in (schedule_example(), *map(schedule_random, range(0, 24, 2))):
+        explanation = cycle.explanation
         slide = scheduler.views.cycle_film(explanation).lecture.frames[-1]
-        for frame in (stop(lab), lab.film.phone[lab.pause_step], slide):
+        for frame in (stop(cycle), cycle.film.phone[-1], slide):
             for texts in (said(frame), said(frame, "zh")) if explanation.was_scored else ():
                 for node, total in explanation.totals.items():
                     assert texts[f"score/{node}/total"].split()[-1] == str(total)
@@ -117,9 +140,9 @@ def test_the_scores_on_screen_are_those_of_the_plugins() -> None:
 @pytest.mark.parametrize("seed", range(1, 24, 2))
 def test_every_candidate_marks_its_victims_with_their_priorities(seed: int) -> None:
     """On a page and on a phone, exactly the victims of PostFilter have dashed chips."""
-    lab = random_lab(seed)
-    victims = [pod for candidate in lab.preemption.candidates for pod in candidate.victims]
-    for frames in (lab.film.frames, lab.film.phone):
+    cycle = schedule_random(seed)
+    victims = [pod for candidate in cycle.preemption.candidates for pod in candidate.victims]
+    for frames in (cycle.film.frames, cycle.film.phone):
         shapes = shown(next(frame for frame in frames if frame.kind == "post_filter"))
         dashed = (own for own in shapes if "/pod/" in own and shapes[own].dashed)
         chips = [shapes[own.replace("/box", "/name")] for own in dashed]
@@ -129,7 +152,7 @@ def test_every_candidate_marks_its_victims_with_their_priorities(seed: int) -> N
             for name in re.findall(r"n\d-\d", chip.label)
         }
         assert marked == {pod.name: pod.spec.priority for pod in victims}
-    assert broken(lab.film, most=1) == []
+    assert broken(cycle.film, most=1) == []
 
 
 @pytest.mark.parametrize("seed", range(0, 40, 2))
@@ -137,8 +160,8 @@ def test_the_reason_for_a_winner_decides_against_the_runner_up(seed: int) -> Non
     """The caption names the second-best node and the plugin with the largest gain over it, and the
     rival's row shows that gain.
     """
-    lab = random_lab(seed)
-    found, frame = lab.explanation, stop(lab)
+    cycle = schedule_random(seed)
+    found, frame = cycle.explanation, stop(cycle)
     caption = frame.scene.caption.en
     if not found.was_scored:
         assert len(found.feasible) < 2
@@ -171,11 +194,11 @@ def test_the_reason_of_a_preemption_is_its_first_difference(seed: int) -> None:
     """Each losing candidate names the first criterion in which it is worse. If nobody is evicted,
     the caption tells a lack of victims from victims that would not suffice.
     """
-    lab = random_lab(seed)
-    found, frame = lab.preemption, stop(lab)
+    cycle = schedule_random(seed)
+    found, frame = cycle.preemption, stop(cycle)
     caption, mine = frame.scene.caption.en, found.pod.spec.priority
     if not found.candidates:
-        lower = {pod.spec.node_name for pod in lab.state.running if pod.spec.priority < mine}
+        lower = {pod.spec.node_name for pod in cycle.running if pod.spec.priority < mine}
         searched = {search.node for search in found.searches}
         assert ("there are none" in caption) == bool(searched and not lower)
         assert ("Even without" in caption) == bool(searched & lower)

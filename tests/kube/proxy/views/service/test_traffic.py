@@ -2,7 +2,8 @@
 
 import pytest
 
-from k8sedu.kube.proxy.lab.older.lab_state import LabState
+from k8sedu import service
+from k8sedu.kube.proxy.views.runs.routing import moments
 from k8sedu.kube.proxy.views.service.scene import routing_scene
 
 
@@ -14,9 +15,8 @@ def test_a_node_port_without_a_pod_ends_in_a_cross(
     policy: str, has_local_pod: bool, has_cross: bool
 ) -> None:
     """With the policy Local, Pods on other nodes serve only the clients inside the cluster."""
-    state = LabState.of(mode="iptables", pods=4)
-    state.route_by(policy, is_external=True)
-    routing = state.routing()
+    run = service.simulate("", pods=4, nodes=2, external_policy=policy, duration="100ms")
+    routing = moments(run, "node-1")[-1].routing
     assert routing.rules.inside
     if not has_local_pod:
         local = {pod.endpoint for pod in routing.pods if pod.node == routing.node}

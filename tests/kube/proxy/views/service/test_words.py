@@ -4,7 +4,10 @@ import re
 
 import pytest
 
-from k8sedu.kube.proxy.lab.older.lab_state import LabState
+from k8sedu import service
+from k8sedu.kube.proxy.sim.runs import RERUNS
+from k8sedu.kube.proxy.sim.sample_packet import send_sample_packet
+from k8sedu.kube.proxy.views.runs.routing import moments
 from k8sedu.kube.proxy.views.service.words import rule_lines
 
 
@@ -13,10 +16,13 @@ from k8sedu.kube.proxy.views.service.words import rule_lines
 @pytest.mark.parametrize("mode", ["iptables", "nftables"])
 def test_the_text_of_a_rule_is_on_the_node(mode: str, policy: str, seconds: int) -> None:
     """Apart from its comment, each line is a rule of the node, in the chain that it names."""
-    state = LabState.of(mode=mode, pods=4)
-    state.route_by(policy)
-    state.set_affinity(seconds)
-    routing, kernel = state.routing(), state.node.mode(mode)
+    settings = {"mode": mode, "internal_policy": policy, "affinity_seconds": seconds}
+    run = service.simulate("", pods=4, nodes=2, duration="100ms", **settings)
+    routing = moments(run, "node-1")[-1].routing
+    sample = send_sample_packet(
+        RERUNS.parameters_of(run), "node-1", routing.rules.inside[0], seed=0, at_us=run.duration_us
+    )
+    kernel = sample.node.mode(mode)
     lines = [
         line
         for endpoint in routing.rules.endpoints
