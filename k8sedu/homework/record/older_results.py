@@ -1,6 +1,6 @@
 """Take a finished `Result` apart into facts that lead to the same points.
 
-Up to 0.6.0, a result was the stored form of a grade, and programs can still write one.
+A result is the stored form of a grade in the folders that `migration` reads.
 """
 
 from collections.abc import Iterable, Sequence

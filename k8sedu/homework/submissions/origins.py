@@ -16,8 +16,8 @@ class Origin(NamedTuple):
     group: str = ""
     """The group's name, if the submission is named after it."""
     is_certain: bool = True
-    """False if the sender is one of these students or their group, because k8sedu 0.7.0 and
-    earlier did not note which.
+    """False if the sender is one of these students or their group, because the stored data does
+    not say which.
     """
 
     def rename_students(self, new_ids: Mapping[str, str]) -> Origin:

@@ -14,7 +14,6 @@ from k8sedu.homework.reports.release import make_student_notebook, release, shor
 from k8sedu.homework.reports.visible import check_file
 from k8sedu.homework.submissions.sources import find
 from tests.homework.conftest import from_text
-from tests.homework.labs.test_question import TEXT as LAB_QUESTION
 
 TEXT = """
 ## Double it
@@ -48,20 +47,12 @@ def test_more_than_one_check_stays_as_it_is(source: str) -> None:
     assert {shorten_check(source, with_earns=flag) for flag in (True, False)} == {source}
 
 
-@pytest.mark.parametrize(
-    ("text", "line"),
-    [
-        (TEXT, 'check("three", lambda: double(3), 6); earned("q2", 4)'),
-        (LAB_QUESTION + TEXT, 'check("three", lambda: double(3), 6, earns=("q2", 4))'),
-    ],
-    ids=["for any release", "with a lab"],
-)
-def test_a_teachers_check_has_one_line(text: str, line: str, tmp_path: Path) -> None:
+def test_a_teachers_check_has_one_line(tmp_path: Path) -> None:
     """The grader sees no change in it, and the student's own check gives the same points."""
-    assignment = from_text(text)
+    assignment = from_text(TEXT)
     (path,) = release(assignment, ["ada"], tmp_path, secret=b"secret")
     notebook = nb.read(path)
-    assert notebook.cells[-1].source == line
+    assert notebook.cells[-1].source == 'check("three", lambda: double(3), 6, earns=("q2", 4))'
     assert is_unanswered(assignment, notebook)
     *others, answer, test = notebook.data["cells"]
     cells = [*others, {**answer, "source": "def double(number): return number + number"}, test]

@@ -113,8 +113,9 @@ def test_points_stay_even_where_todays_rules_would_differ(fields):
 
 
 def test_an_extension_needs_no_notebook():
-    """A migrated verdict keeps counting when `grade` cannot run it again."""
+    """A migrated verdict that an upgrade cannot run again counts once a grader accepts it."""
     before = copy_course()
     raw = Store(RESULTS).read("s2").raw
-    grade("--extension s2 none --regrade")
+    assert "s1, s2: the points are still those of k8sedu" in grade("--extension s2 none --upgrade")
+    call("manual settle grades.csv --as-is")
     assert exported() == {"s1": before["s1"], "s2": raw + 1} != before

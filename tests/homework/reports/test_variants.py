@@ -92,7 +92,7 @@ def test_the_command_writes_a_notebook_and_check_tests_it(
 def test_a_text_that_has_changed_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     """If a question is reworded, its variants must be, too."""
     change = variants.Change("q1", ("new", "新"), (("a text that no question has", ""),))
-    monkeypatch.setattr(variants, "_read_changes", lambda *_: {"q1": [change]})
+    monkeypatch.setattr(variants, "changes", lambda *_: {"q1": [change]})
     with pytest.raises(
         AssignmentError, match="raft does not contain 'a text that no question has'"
     ):
