@@ -71,7 +71,7 @@ def find_edited_manifest(assignment: str, answer: str) -> str:
 def write_into_answer(source: str, given: Any, manifest: str = "") -> str:
     """Return an answer cell with the text itself where it copies a manifest from `given`.
 
-    The assignments in `EDITED_MANIFESTS` begin such a cell with an empty string, which gets `manifest`.
+    The answers in `EDITED_MANIFESTS` begin with an empty string, which gets `manifest`.
     """
     blank = BLANK_ANSWER.match(source)
     if blank and manifest and isinstance(text := _evaluate(manifest, given), str):
