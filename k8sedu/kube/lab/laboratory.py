@@ -428,7 +428,8 @@ class Laboratory(PuzzleLab):
             return command_for_click(event.action, event.shape or "", frame)
         if event.control == "command":
             return str(event.value)
-        # The only other control is the slider.
+        if event.control != "replicas":
+            raise LabActionError(f"got {event.control!r:.60}, expected one of the lab's controls.")
         return f"scale {find_scalable_workload(frame)} --replicas={round(float(event.value or 0))}"
 
     def _run_line(

@@ -97,7 +97,8 @@ export class Column {
     const kept = player.model.get("kept"); // the number of actions of an earlier day
     if (kept && player.isLive) {
       const onclick = () => player.ask({ control: "afresh", value: true });
-      const attributes = { type: "button", class: "action", "data-field": "afresh", title: player.word("kept", kept), onclick };
+      const restoredCount = kept - (player.model.get("unrestored")?.length ?? 0);
+      const attributes = { type: "button", class: "action", "data-field": "afresh", title: player.word("kept", restoredCount), onclick };
       this.fields.set("afresh", h("button", attributes, player.word("afresh")));
     }
     player.terminal.fill(controls.find(({ kind }) => kind === "prompt"));

@@ -72,7 +72,7 @@ class Replay:
             self.unrestored.append(self._describe_action(event))
             return
         if event.control:
-            self._picks[event.control] = event.value
+            self._picks[key_of(event)] = event.value
         change_count = self._count_changes()
         is_restored = False
         with suppress(Exception):  # k8sedu or the reader's files have changed since then
@@ -131,5 +131,5 @@ def _name_subject(event: Event) -> str:
     if event.action == RECORDED_CALL:
         return str(event.value).strip("[]{}, ")
     if event.action:
-        return (event.shape or "").partition("/")[2]
+        return str(event.shape or "").partition("/")[2]
     return "" if event.value is None or event.value is True else str(event.value)

@@ -204,7 +204,7 @@ def key_of(event: Event) -> str:
     """
     if event.action == RECORDED_CALL:
         return f"call:{event.shape}"
-    return f"menu:{event.action}" if event.action else event.control or ""
+    return f"menu:{event.action}" if event.action else str(event.control or "")
 
 
 def name_view(lab: Any) -> str:
@@ -294,7 +294,7 @@ def _move_to_first_node(shape: str | None) -> str | None:
     >>> _move_to_first_node("pod/10.244.2.10:8080"), _move_to_first_node("pod/10.244.1.11:8080")
     ('pod/10.244.1.11:8080', 'pod/10.244.1.12:8080')
     """
-    match = re.fullmatch(r"pod/10\.244\.([12])\.(\d+):8080", shape or "")
+    match = re.fullmatch(r"pod/10\.244\.([12])\.(\d+):8080", str(shape))
     if match is None:
         return shape
     number = 2 * (int(match[2]) - 10) + int(match[1]) - 1

@@ -234,6 +234,7 @@ def test_the_picture_shows_the_last_action_that_was_restored(shown: Shown) -> No
     cordon = [1_000_000, 0, "cordon", "node/node-1"]
     laboratory.resume([cordon, [1_000_000, 0, None, None, "retired", True]])
     assert "cordon node-1" in laboratory.film.script.lines[-1].text
+    assert laboratory.unrestored == [("retired", "retired")]
 
 
 def test_a_new_edition_of_a_lesson_changes_its_lab(shown: Shown) -> None:

@@ -15,7 +15,9 @@ def test_a_node_port_without_a_pod_ends_in_a_cross(
     policy: str, has_local_pod: bool, has_cross: bool
 ) -> None:
     """With the policy Local, Pods on other nodes serve only the clients inside the cluster."""
-    run = service.simulate("", pods=4, nodes=2, external_policy=policy, duration="100ms")
+    run = service.simulate(
+        "", pods=4, nodes=2, outside_per_s=1, external_policy=policy, duration="100ms"
+    )
     routing = moments(run, "node-1")[-1].routing
     assert routing.rules.inside
     if not has_local_pod:

@@ -17,7 +17,7 @@ from k8sedu.kube.proxy.views.service.words import rule_lines
 def test_the_text_of_a_rule_is_on_the_node(mode: str, policy: str, seconds: int) -> None:
     """Apart from its comment, each line is a rule of the node, in the chain that it names."""
     settings = {"mode": mode, "internal_policy": policy, "affinity_seconds": seconds}
-    run = service.simulate("", pods=4, nodes=2, duration="100ms", **settings)
+    run = service.simulate("", pods=4, nodes=2, outside_per_s=1, duration="100ms", **settings)
     routing = moments(run, "node-1")[-1].routing
     sample = send_sample_packet(
         RERUNS.parameters_of(run), "node-1", routing.rules.inside[0], seed=0, at_us=run.duration_us
