@@ -35,21 +35,20 @@ def test_a_saved_run_that_is_reproduced_can_be_forked(release: str, name: str) -
     """The fork has every stored step up to the fork, and the new fault."""
     trace = stored(release, name)
     step = trace[len(trace) * 3 // 4]
-    system = raft if trace.system == "raft" else etcd
-    fork = system.fork(trace, step, [f"at {step.time_ms + 1:.3f} crash n2"])
+    fork = trace.fork(f"at {step.time_ms + 1:.3f} crash n2", at=step.time_ms + 1)
     assert trace.fork_point(fork) > step.index
     assert fork.where("crash", actor="n2")[-1].time_us == step.time_us + 1_000
 
 
 def test_a_saved_run_is_continued_only_as_far_as_it_is_reproduced() -> None:
-    """In 0.1.0, a member without a leader rejected the request of step 6; now the request waits."""
+    """In 0.1.0, a member without a leader accepted the watch of step 2, which requires one."""
     trace = stored("0.1.0", "etcd")
-    refusal = r"cannot be continued: .* step 6 \(receive_client_request at 447.12 ms\)"
+    refusal = r"cannot be continued: .* step 2 \(watch_created at 7.047 ms\)"
     with pytest.raises(DifferentPastError, match=refusal):
         trace.fork(at=448, duration=600)
     with pytest.raises(DifferentPastError, match=refusal):
         etcd.rerun(trace, duration_us=9_500_000)
-    assert trace.fork_point(trace.fork(at=trace[6], duration=600)) == 6
+    assert trace.fork_point(trace.fork(at=trace[2], duration=600)) == 2
 
 
 def test_repeating_a_run_warns_if_the_result_differs() -> None:
