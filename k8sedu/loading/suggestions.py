@@ -139,7 +139,7 @@ def _add_keyword_hint(
     callee, _, quoted_keyword = str(error).partition(UNEXPECTED)
     quoted_keyword = quoted_keyword.partition(". Did you mean")[
         0
-    ]  # Python 3.13 finds some typos itself
+    ]  # Python finds some typos itself
     keyword = next((name for name in passed_keywords if repr(name) == quoted_keyword), None)
     if keyword is None:
         return

@@ -29,10 +29,10 @@ FOLD = 'class="k8sedu-fold"'
 """In a run for a page, this output comes before everything that `reveal` shows."""
 PROMPT_CLASS = "k8sedu-posed"
 START = Words(
-    "<strong>To start this lesson, choose Run All</strong> (JupyterLab: in the Run menu; VS Code"
-    " and Colab: in the toolbar). Do this again whenever you reopen it.",
+    "<strong>To start this lesson, choose Run All</strong> (JupyterLab: in the Run menu;"
+    " VS Code: in the toolbar). Do this again whenever you reopen it.",
     "<strong>要开始本课，请选择“全部运行”（Run All）</strong>：JupyterLab 中在“运行”菜单里，"
-    "VS Code 和 Colab 中在工具栏上。每次重新打开本课，都要再运行一次。",
+    "VS Code 中在工具栏上。每次重新打开本课，都要再运行一次。",
 )
 
 
