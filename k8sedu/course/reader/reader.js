@@ -555,7 +555,11 @@ function activate(app, tracker, jupyter, installed, launch) {
     await panel.revealed;
     if (panel.isDisposed || lessons.has(panel.context)) return;
     const outdated = outdatedCopies.get(panel.context.path);
-    if (outdated) return addBanner(panel, outdated, jupyter.Widget, (path) => app.commands.execute("docmanager:open", { path }));
+    if (outdated) {
+      addBanner(panel, outdated, jupyter.Widget, (path) => app.commands.execute("docmanager:open", { path }));
+      new Saved(panel, () => false); // or Jupyter would rewrite the file with its kernel's metadata as soon as it is opened
+      return;
+    }
     const codeCells = panel.content.widgets.filter((/** @type {Cell} */ cell) => cell.model.type === "code");
     const codes = new Map(codeCells.map((/** @type {Cell} */ cell) => [cell.model.id, codeOf(cell)]));
     // A user's lesson reads its steps from a file beside it, so it is recognized only where `k8sedu lab` has put both.
