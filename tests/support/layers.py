@@ -82,6 +82,7 @@ PLANS = {
         "other_models",
         "outcomes",
         "phrases",
+        "pins",
         "purposes",
         "scenario",
         "script_runner",
