@@ -7,6 +7,7 @@
 - `reader.js`: the extension, which runs a lesson from question to question
 - `recognition.js`: how it tells a lesson from any other notebook
 - `place.js`, `onward.js`: its return to the student's place, and its skip links
+- `opening.js`: which file an address or a link opens
 - `outdated.js`: its banner above a copy that no longer fits
 - `sharing.js`: whether another notebook uses the lesson's kernel
 """

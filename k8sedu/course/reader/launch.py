@@ -28,6 +28,7 @@ MODULES = (
     "answers.js",
     "drops.js",
     "onward.js",
+    "opening.js",
     "outdated.js",
     "place.js",
     "recognition.js",

@@ -4,6 +4,7 @@
 import { takeAnswers } from "./answers.js";
 import { Drops } from "./drops.js";
 import { addSkipLink } from "./onward.js";
+import { prepareOpening } from "./opening.js";
 import { addBanner } from "./outdated.js";
 import { Place } from "./place.js";
 import { recognizeLesson } from "./recognition.js";
@@ -53,8 +54,6 @@ const WORDS = {
   },
 };
 const WIDGETS = ".jp-OutputArea-output.lm-Panel";
-const LINK = "rendermime:handle-local-link";
-const OPENING = [LINK, "docmanager:open", "filebrowser:open-path"];
 const STILL_MS = 3000; // how long an output may take to reach its earlier height
 // Python imports from the notebook's folder, so a file k8sedu.py or numpy.py there would run as soon as a lesson opens.
 const WITHOUT_FOLDER = `import os, sys
@@ -505,36 +504,6 @@ class Lesson {
     const restore = () => cell.model.sharedModel.setSource(this.known.get(cell.model.id)?.code);
     return [[words.run, () => allow(cell)], ...all, [words.restore, restore]];
   }
-}
-
-/**
- * Lead a lesson's former path to today's, and start the kernel of a linked lesson while its notebook loads.
- * JupyterLab has no hook for either, but addresses, links and restored tabs all open by a command.
- * @param {any} app
- * @param {Map<string, string>} moved
- * @param {Map<string, string>} redirects the working copies to which links lead, by their lessons' usual paths
- * @param {(path: string) => boolean} isClosedLesson
- */
-function prepareOpening({ commands, serviceManager: { contents, sessions } }, moved, redirects, isClosedLesson) {
-  const execute = commands.execute.bind(commands);
-  const exists = (/** @type {string} */ path) => contents.get(path, { content: false }).then(() => true, () => false);
-  /** @type {(command: string, args: object, asked: string) => Promise<unknown>} */
-  const open = async (command, args, asked) => {
-    // A reader's own copy under the former name is opened as it is.
-    const usual = moved.has(asked) && !(await exists(asked)) ? (moved.get(asked) ?? asked) : asked;
-    const workingCopy = command === LINK ? redirects.get(usual) : undefined;
-    const path = workingCopy && (await exists(workingCopy)) ? workingCopy : usual;
-    if (command === LINK && isClosedLesson(path) && (await exists(path))) {
-      // The notebook finds this session by its path. If the start fails, the notebook tries again and reports why.
-      const session = { path, name: path.split("/").at(-1), type: "notebook", kernel: { name: "python3" } };
-      await sessions.startNew(session, { kernelConnectionOptions: { handleComms: false } }).then((/** @type {any} */ started) => started.dispose(), () => {});
-    }
-    return execute(command, { ...args, path });
-  };
-  commands.execute = (/** @type {string} */ command, /** @type {any} */ args) => {
-    const path = OPENING.includes(command) && typeof args?.path === "string" ? args.path.replace(/^\//, "") : "";
-    return moved.has(path) || (command === LINK && (redirects.has(path) || isClosedLesson(path))) ? open(command, args, path) : execute(command, args);
-  };
 }
 
 /**
