@@ -25,8 +25,8 @@ def teaching_texts(root: Path) -> Iterator[tuple[Path, str]]:
 def names_in(text: str) -> Iterator[tuple[str, str]]:
     """Yield module and name of all that a text imports, or takes from an imported module.
 
-    >>> list(names_in("from k8sedu import raft as r; r.views.play(run)"))
-    [('k8sedu', 'raft'), ('k8sedu.raft', 'views'), ('k8sedu.raft.views', 'play')]
+    >>> list(names_in("from k8sedu import raft as r; r.views.table(run)"))
+    [('k8sedu', 'raft'), ('k8sedu.raft', 'views'), ('k8sedu.raft.views', 'table')]
     """
     for module, in_brackets, in_line in dict.fromkeys(IMPORT.findall(text)):
         for name, alias in re.findall(r"(\w+)(?: as (\w+))?", in_brackets or in_line):
