@@ -314,6 +314,10 @@ class NodeTable:
         """Return the Pods on a node."""
         return tuple(info.pod for info in self._pods_by_row[self.row(name)].values())
 
+    def infos_at(self, row: int) -> Iterable[PodInfo]:
+        """Return the Pods in a row."""
+        return self._pods_by_row[row].values()
+
     def pods(self) -> Iterator[tuple[PodInfo, str]]:
         """Return every Pod on a node, with the name of the node."""
         return ((self._pods_by_row[row][key], self._names[row]) for key, row in self._pods.items())
