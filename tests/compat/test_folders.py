@@ -17,4 +17,5 @@ def test_a_test_opens_every_folder() -> None:
     )
     opened |= {folder for folder in RELEASES[-1].iterdir() if folder.name in programs}
     folders = {path for release in FOLDERS for path in release.iterdir() if path.is_dir()}
-    assert sorted(map(name_of, folders - opened)) == []
+    unopened = sorted(map(name_of, folders - opened))
+    assert not unopened, f"no test opens {unopened}"

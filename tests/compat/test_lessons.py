@@ -26,6 +26,7 @@ from k8sedu.course.reader.working_copies import BEGIN
 from k8sedu.course.steps import progress
 from k8sedu.course.steps.questions import Question
 
+STUDENT_FOLDERS = [record.parent for record in stored(f"*/{copies.RECORD}")]
 ARCHIVED = [archive.parent.name for archive in stored(ARCHIVE)]
 FOLDER = Path(copies.FOLDER)
 OWN_CELL = {
@@ -140,7 +141,7 @@ def test_a_students_folder_is_brought_up_to_date(
 
 def test_every_stored_folder_is_opened() -> None:
     """A new one needs a row in the test above."""
-    assert len(stored(f"*/{copies.RECORD}")) == 2
+    assert len(STUDENT_FOLDERS) == 2
 
 
 @pytest.mark.usefixtures("quick_kernels")

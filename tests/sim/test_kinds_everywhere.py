@@ -142,7 +142,7 @@ def check_pictures(case: Case, trace: Any) -> None:
         assert f"{case.target} is unplugged" in scenes
         assert f"{case.target} 被拔掉" in scenes
     if case.system in {"raft", "etcd"}:
-        assert package.fork(trace, -1).where("unplug")
+        assert trace.fork().where("unplug")
         assert package.run_scenario(package.scenario_of(trace)).digest() == trace.digest()
 
 

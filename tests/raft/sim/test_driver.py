@@ -65,13 +65,12 @@ def session(system: ModuleType, seed: int, actions: int) -> Iterator[Trace]:
         line = rng.choice(LINES[system]).format(
             n=f"n{rng.randint(1, 3)}", until=now_ms + pause_ms, number=rng.randrange(200)
         )
-        here = trace.at_ms(now_ms)._replace(time_us=now_ms * 1_000)
         if rng.random() < 0.15:
             longer_us = trace.parameters.duration_us + pause_ms * 1_000
             runs.append(system.rerun(trace, duration_us=longer_us))
         else:
             added = [f"at {now_ms} {line}".replace("'", '"')]
-            runs.append(system.fork(trace, here, added, duration_ms=now_ms + 2 * pause_ms))
+            runs.append(trace.fork(added, at=f"{now_ms}ms", duration=now_ms + 2 * pause_ms))
         yield runs[-1]
 
 
@@ -101,8 +100,8 @@ def test_a_resumed_run_is_the_run_from_the_start(system: ModuleType, seed: int) 
 def test_the_past_is_not_simulated_again(system: ModuleType) -> None:
     """The second fork shares the step objects before the first one."""
     trace = opening(system, 1)
-    first = system.fork(trace, len(trace) // 2)
-    second = system.fork(first, -1, duration_ms=5 * PAUSE_MS[system])
+    first = trace.fork(at=trace[len(trace) // 2])
+    second = first.fork(duration=5 * PAUSE_MS[system])
     assert second[len(trace) // 3] is first[len(trace) // 3]
 
 

@@ -6,7 +6,7 @@ from hypothesis import strategies as st
 
 from k8sedu import raft
 from k8sedu.raft.sim import SimulationError
-from k8sedu.sim.faults import crash, partition, request, timeout
+from k8sedu.sim.faults import crash, partition, request
 from k8sedu.sim.network import Network
 
 
@@ -17,8 +17,8 @@ def test_the_past_of_a_fork_is_identical(seed: int, share: float) -> None:
     note(f"seed {seed}, share {share}")
     trace = raft.simulate(size=5, seed=seed, duration_ms=900, clients=1, network=Network(loss=0.02))
     step = trace[int(share * (len(trace) - 1))]
-    at_ms = (step.time_us + 1) / 1000
-    other = trace.fork([crash("n1", at_ms=at_ms), timeout("n2", at_ms=at_ms)], at=at_ms)
+    at = f"{(step.time_us + 1) / 1000}ms"
+    other = trace.fork(f"at {at} crash n1; timeout n2", at=at)
     past = [old for old in trace if old.time_us <= step.time_us and old.kind != "end"]
     assert list(other.steps[: len(past)]) == past
     assert trace.fork_point(other) >= len(past)

@@ -25,7 +25,7 @@ def test_a_lane_per_node(traces: dict[str, Trace]) -> None:
     ax = failover_chart(traces["nftables"], language="zh")
     labels = [label.get_text() for label in ax.get_yticklabels()]
     assert labels == ["nftables  node-1", "nftables  node-2"]
-    assert "丢失的请求" in ax.get_title(loc="left")
+    assert ax.get_title(loc="left") == "没有请求丢失"
 
 
 def test_a_run_without_frames_is_refused() -> None:

@@ -124,7 +124,7 @@ def test_it_wants_a_run_with_frames() -> None:
     with pytest.raises(
         QueueViewError, match=r"expected a trace from kube\.scheduler\.simulate with frames"
     ):
-        queue_chart(Trace("borg", 0, Frozen(), ()))
+        backoff_table(Trace("borg", 0, Frozen(), ()))
     bare = scheduler.simulate(
         objects=[builders.node("n1")],
         arrivals=[(100, builders.pod("a"))],
