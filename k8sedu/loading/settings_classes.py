@@ -5,7 +5,7 @@ A settings class describes its fields in the `Attributes:` section of its docstr
 a field would not do, because Python discards it and `help` cannot show it.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 
 from k8sedu.loading.suggestions import suggests_keywords
 
@@ -41,9 +41,11 @@ def documents_fields[ClassT: type](cls: ClassT) -> ClassT:
 
 
 def documents_settings[FunctionT: Callable[..., object]](
-    cls: type,
+    cls: type, *, without: Collection[str] = ()
 ) -> Callable[[FunctionT], FunctionT]:
-    """Add the fields of a class to a function's `Args:`, unless they are there; a decorator."""
+    """Add the fields of a class to a function's `Args:`, unless they are there; a decorator.
+    `without` names the fields that the function does not take.
+    """
 
     def decorate(function: FunctionT) -> FunctionT:
         from textwrap import fill  # here, because `import k8sedu` must stay fast
@@ -54,7 +56,7 @@ def documents_settings[FunctionT: Callable[..., object]](
         entries = [
             fill(f"{name}: {text}", 100, initial_indent=margin, subsequent_indent=f"{margin}    ")
             for name, text in field_docs(cls).items()
-            if f"{margin}{name}: " not in arguments
+            if name not in without and f"{margin}{name}: " not in arguments
         ]
         function.__doc__ = summary + heading + "\n".join([arguments, *entries]) + blank + ending
         return function

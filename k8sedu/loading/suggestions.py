@@ -137,9 +137,7 @@ def _add_keyword_hint(
 ) -> None:
     """Add a suggestion or the valid keywords to an error, if it is about a keyword of this call."""
     callee, _, quoted_keyword = str(error).partition(UNEXPECTED)
-    quoted_keyword = quoted_keyword.partition(". Did you mean")[
-        0
-    ]  # Python finds some typos itself
+    quoted_keyword = quoted_keyword.partition(". Did you mean")[0]  # Python finds some typos itself
     keyword = next((name for name in passed_keywords if repr(name) == quoted_keyword), None)
     if keyword is None:
         return

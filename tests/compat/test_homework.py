@@ -164,6 +164,18 @@ def test_an_upgrade_lists_what_a_corrected_model_changes(room: Path) -> None:
         assert change in " ".join(result.unsettled)
 
 
+@pytest.mark.needs("sandbox")
+@pytest.mark.parametrize("notebook", stored("homework-groups/quorums.ipynb"), ids=name_of)
+def test_a_collected_folder_keeps_its_groups(notebook: Path, room: Path) -> None:
+    """It also keeps each notebook's sender, so a superseded one counts again in another group."""
+    shutil.copytree(notebook.parent, room, dirs_exist_ok=True)
+    call("grade submissions --students class.csv --assignment quorums.ipynb --workers 1 --upgrade")
+    assert [float(row[1]) for row in points()] == [8, 8, 0]
+    Path("groups.csv").write_text("student,group\ns1,blue\ns3,blue\n", encoding="utf-8")
+    call("grade --groups groups.csv --workers 1")
+    assert [float(row[1]) for row in points()] == [4, 8, 4]
+
+
 def test_points_by_hand_exports_and_feedback(term: Path, answers: Answers) -> None:
     """A table with manual points is read, and grades are exported to every gradebook and returned
     to the students.

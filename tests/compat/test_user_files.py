@@ -58,9 +58,9 @@ def test_a_verdict_keeps_its_fields_and_outcome(file: Path) -> None:
     """A script that reads the JSON of `k8sedu follow` keeps working. The wording may change."""
     released = json.loads(file.with_suffix(".json").read_text(encoding="utf-8"))
     # The files of 0.6.0 hold only the verdict, from `play --follow`.
-    command = ["follow"] if "verdict" in released else ["play", "--follow"]
+    command = ["follow", str(file)] if "verdict" in released else ["play", str(file), "--follow"]
     released = released if "verdict" in released else {"verdict": released}
-    done = CliRunner().invoke(main, [*command, str(file), "--json", "--no-open", "-o", "a.html"])
+    done = CliRunner().invoke(main, [*command, "--json", "--no-open", "-o", "a.html"])
     assert done.stdout, done.stderr or done.exception
     current = json.loads(done.stdout)
     assert has_fields_of(current, released)

@@ -24,7 +24,8 @@ def listed(value: object) -> set[str]:
 def test_the_tab_key_lists_only_public_names(system: str) -> None:
     """Helpers and modules that happen to be loaded are not listed."""
     package = importlib.import_module(f"k8sedu.{system}")
-    for module in (package, getattr(package, "views", package)):
+    views = [package.views] if "views" in public_names(package) else []
+    for module in (package, *views):
         assert all(hasattr(module, name) for name in public_names(module))
         assert listed(module) == set(public_names(module))
 

@@ -8,7 +8,6 @@ import pytest
 
 from k8sedu import K8sEduError, borg, course, docker, etcd, kube, mesos, raft, swarm, workload
 from k8sedu.loading.suggestions import no_attribute, suggests_keywords
-from k8sedu.raft.views.plots.charts import term_timeline
 from k8sedu.sim import faults
 
 CALLS: list[tuple[Callable[..., Any], str, str, type[Exception]]] = [
@@ -22,7 +21,7 @@ CALLS: list[tuple[Callable[..., Any], str, str, type[Exception]]] = [
     (kube.scheduler.builders.node, "cpus", "cpu", TypeError),
     (course.managers.compare, "fault", "faults", TypeError),
     (raft.lab, "sede", "seed", TypeError),
-    (term_timeline, "start", "start_ms", TypeError),
+    (raft.views.election_cdf, "langauge", "language", TypeError),
     (raft.Config, "prevote", "pre_vote", TypeError),
     (workload.Mix, "machine", "machines", TypeError),
     (kube.proxy.ProxySettings, "nodename", "node_name", TypeError),

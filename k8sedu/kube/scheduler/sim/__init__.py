@@ -132,7 +132,7 @@ def _are_extras_applied(run: Trace, arguments: Mapping[str, Any]) -> bool:
     ),
     short_ms=1_000,
 )
-@documents_settings(Settings)
+@documents_settings(Settings, without=["changes"])
 def simulate(  # noqa: D417 (the decorator adds the others)
     workload: Workload | OneOrMoreFaults | None = None,
     script: OneOrMoreFaults = (),
