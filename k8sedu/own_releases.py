@@ -8,8 +8,6 @@ A patch release changes no result, so only the first two numbers of a version co
 
 import re
 
-import k8sedu
-
 COMMITS = {
     "0.1.0": "9d75820c08d20b2c116d1da7f9a9a90fff497d16",
     "0.2.0": "1afbf2ff0e166adeec2dea72cd2403462ac7e14b",
@@ -35,11 +33,6 @@ def is_same_release(first: str, second: str) -> bool:
 def rank_release(version: str) -> tuple[int, ...]:
     """Return the key by which releases are ordered."""
     return tuple(map(int, version.split(".")[:2]))
-
-
-def is_this_release(version: str) -> bool:
-    """Return True if this installation gives the same results as that version."""
-    return is_same_release(version, k8sedu.__version__)
 
 
 def find_commit(version: str) -> str:

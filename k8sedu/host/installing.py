@@ -14,7 +14,7 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
-from k8sedu.host.operating_system import is_root, is_windows, system_family
+from k8sedu.host.operating_system import is_linux, is_root, is_windows, system_family
 
 EXTRAS = {
     "lab": ("ipykernel", "jupyterlab", "nbclient", "nbformat"),
@@ -234,7 +234,7 @@ def write_commands_for_release(release: str, commit: str) -> list[str]:
     clone = root.as_uri() if (root / ".git").exists() else "file:///PATH/TO/YOUR/CLONE"
     folder = f"k8sedu-{release}"
     programs = f".\\{folder}\\Scripts\\" if is_windows() else f"./{folder}/bin/"
-    extras = "homework" if sys.platform == "linux" else "homework,sandbox"
+    extras = "homework" if is_linux() else "homework,sandbox"
     return [
         f"{_name_python()} -m venv {folder}",
         f'{programs}python -m pip install "k8sedu[{extras}] @ git+{clone}@{commit}"',

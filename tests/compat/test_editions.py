@@ -10,9 +10,13 @@ import pytest
 
 from compat.stored import HERE, RELEASES, read_digests
 from k8sedu.homework.assignment.assignment import load, sent_given
-from k8sedu.homework.assignment.released_by import UNVERSIONED, list_unversioned_editions
+from k8sedu.homework.assignment.released_by import (
+    UNVERSIONED,
+    is_this_release,
+    list_unversioned_editions,
+)
 from k8sedu.homework.submissions import sources
-from k8sedu.own_releases import COMMITS, find_commit, is_this_release, rank_release
+from k8sedu.own_releases import COMMITS, find_commit, rank_release
 
 ROOT = HERE.parents[1]
 QUESTIONS = json.loads((HERE / UNVERSIONED / "questions.json").read_text(encoding="utf-8"))

@@ -13,9 +13,10 @@ import k8sedu
 from compat.stored import Answers, name_of, stored
 from k8sedu.cli import main
 from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.assignment.released_by import is_this_release
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.submissions.owners import read_owner
-from k8sedu.own_releases import COMMITS, is_this_release
+from k8sedu.own_releases import COMMITS
 
 GRADE = "grade submissions --students class.csv -o grades.csv --due 2026-12-05 --workers 1"
 RESULTS = [

@@ -19,7 +19,6 @@ from k8sedu.cli.homework.graded import (
     describe_unsettled,
     grader_option,
     open_store,
-    table_for,
     write_grades,
 )
 from k8sedu.cli.homework.summary import (
@@ -41,7 +40,6 @@ from k8sedu.cli.output import note, outputs
 from k8sedu.cli.progress import progress
 from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.host.interrupts import INTERRUPTED
-from k8sedu.own_releases import is_this_release
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -236,8 +234,7 @@ def command(folder: Path | None, output: Path, **options: Any) -> None:
     )
     if folder:
         print_other_downloads(store.facts, attempts, store.now)
-    if not is_this_release(download.release):
-        print_upgrade_summary(store.facts, grades)
+    print_upgrade_summary(store.facts, grades, download.release)
     for line in describe_unsettled(output, store, grades):
         click.echo(line)
     check_times_and_failures(graded, late_policy_for(store.facts, WHOLE_CLASS))
@@ -247,10 +244,14 @@ def _read_download(
     folder: Path | None, output: Path, store: Store, typed_options: Mapping[str, Any]
 ) -> _Download:
     """Read and check all inputs, without changing anything."""
-    from k8sedu.cli.homework.grade_editions import list_recorded_owners, load_editions
+    from k8sedu.cli.homework.grade_editions import (
+        list_recorded_owners,
+        load_editions,
+        refuse_other_assignment,
+    )
     from k8sedu.cli.homework.grade_groups import match_download
     from k8sedu.cli.homework.grade_options import (
-        ASSIGNMENT_OPTIONS,
+        SAVED_OPTIONS,
         choose_late_rule,
         reuse_options,
     )
@@ -263,7 +264,7 @@ def _read_download(
     from k8sedu.homework.submissions.times import UNKNOWN_ZONE
 
     entries = roster.entries(folder, zone=UNKNOWN_ZONE) if folder else []
-    release = check_class_release(store, entries, typed_options)
+    release = check_class_release(output, store, entries, typed_options)
     options = reuse_options(store, output, typed_options)
     download_notes = notes.read(folder) if folder else notes.Notes()
     if download_notes.zone and not options["zone"]:
@@ -275,7 +276,7 @@ def _read_download(
         options["students"], [*(owner.student for owner in owners), *store.expected]
     )
     assignment, published = load_editions(options, entries, store, release)
-    _refuse_other_assignment(store, assignment.name, output)
+    refuse_other_assignment(store, assignment.name, output)
     former_ids = membership.find_former_ids(store.facts, class_list)
     matched = match_download(
         store,
@@ -293,14 +294,6 @@ def _read_download(
     options["inputs"] = input_files.extend_input_record(
         store, inputs, options["secret"], typed_options["students"]
     )
-    saved_names = (
-        *ASSIGNMENT_OPTIONS,
-        "one_for_all",
-        "notebook",
-        "notebook_cells",
-        "inputs",
-        "editions",
-    )
     late_rule = choose_late_rule(store.facts, options, class_list)
     policy = Policy(
         assignment=assignment.name,
@@ -312,7 +305,7 @@ def _read_download(
         groups=matched.groups,
         download_groups=matched.download_groups,
         late_rule=membership.keep_listed_dates(store.facts, late_rule, former_ids),
-        options={name: options[name] for name in saved_names},
+        options={name: options[name] for name in SAVED_OPTIONS},
     )
     settings = _choose_settings(options, assignment, owners)
     return _Download(
@@ -324,15 +317,6 @@ def _read_download(
         settings=settings,
         release=release,
     )
-
-
-def _refuse_other_assignment(store: Store, name: str, output: Path) -> None:
-    if store.assignment not in ("", name):
-        new_table = table_for(name)
-        advice = f"so use a separate table for {name!r}, such as -o {new_table}"
-        raise click.ClickException(
-            f"{output} contains the grades of {store.assignment!r}, {advice}"
-        )
 
 
 def _choose_settings(

@@ -6,9 +6,10 @@ from typing import Any
 
 import click
 
+from k8sedu.cli.homework.graded import table_for
 from k8sedu.cli.output import note
 from k8sedu.homework.assignment.assignment import Assignment, assemble
-from k8sedu.homework.assignment.released_by import has_current_questions
+from k8sedu.homework.assignment.released_by import has_current_questions, is_this_release
 from k8sedu.homework.marking import class_release, editions, input_files
 from k8sedu.homework.marking.corrected_parts import apply_corrections
 from k8sedu.homework.marking.own_edition import Editions
@@ -17,7 +18,6 @@ from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports.variants import published_editions
 from k8sedu.homework.submissions import roster, sources
 from k8sedu.homework.submissions.owners import Owner
-from k8sedu.own_releases import is_this_release
 
 
 def list_recorded_owners(store: Store) -> list[Owner]:
@@ -25,6 +25,16 @@ def list_recorded_owners(store: Store) -> list[Owner]:
     facts = store.facts
     attempts = (choose_attempt(facts, student) for student in facts.policy.students)
     return [attempt.owner for attempt in attempts if attempt and any(attempt.owner)]
+
+
+def refuse_other_assignment(store: Store, name: str, output: Path) -> None:
+    """Raise an error if the table has the grades of another assignment than this one."""
+    if store.assignment not in ("", name):
+        new_table = table_for(name)
+        advice = f"so use a separate table for {name!r}, such as -o {new_table}"
+        raise click.ClickException(
+            f"{output} contains the grades of {store.assignment!r}, {advice}"
+        )
 
 
 def load_editions(

@@ -28,6 +28,15 @@ from k8sedu.language import plural
 
 ASSIGNMENT_OPTIONS = ("source", "due", "zone", "late_per_day", "late_at_least", "grace_minutes")
 """Options that apply to the whole assignment."""
+SAVED_OPTIONS = (
+    *ASSIGNMENT_OPTIONS,
+    "one_for_all",
+    "notebook",
+    "notebook_cells",
+    "inputs",
+    "editions",
+)
+"""What the record keeps for the next call."""
 CLASS = "class"
 """Written instead of an extension's date to restore the deadline of the class."""
 

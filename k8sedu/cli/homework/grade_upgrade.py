@@ -2,12 +2,15 @@
 
 from collections.abc import Mapping, Sequence
 from pathlib import Path
+from statistics import mode
 from typing import Any
 
 import click
 
 import k8sedu
+from k8sedu.cli.homework.grade_editions import list_recorded_owners, refuse_other_assignment
 from k8sedu.cli.output import note
+from k8sedu.homework.assignment.released_by import is_this_release
 from k8sedu.homework.marking import class_release
 from k8sedu.homework.record.backup import back_up_class
 from k8sedu.homework.record.facts import Facts
@@ -16,11 +19,10 @@ from k8sedu.homework.record.store import Store
 from k8sedu.homework.record.upgrades import find_changed_points
 from k8sedu.homework.submissions import kept_notebooks, roster
 from k8sedu.language import plural
-from k8sedu.own_releases import is_this_release
 
 
 def check_class_release(
-    store: Store, entries: Sequence[roster.Entry], options: Mapping[str, Any]
+    table: Path, store: Store, entries: Sequence[roster.Entry], options: Mapping[str, Any]
 ) -> str:
     """Return the release of the class, if it is this one or the options ask for an upgrade.
 
@@ -40,9 +42,20 @@ def check_class_release(
     paths = [notebook.path for notebook in own_notebooks or notebooks if notebook.path]
     kept_releases = kept_notebooks.list_kept_releases(options["secret"], name)
     release = class_release.find_class_release(store, paths, kept_releases)
+    if not is_this_release(release):
+        _refuse_next_assignment(table, store, entries)
     if not (options["upgrade"] and class_release.is_upgradable(release)):
         class_release.expect_this_release(release)
     return release
+
+
+def _refuse_next_assignment(table: Path, store: Store, entries: Sequence[roster.Entry]) -> None:
+    """Do not offer an upgrade if the download has nothing for the table's class."""
+    names = [owner.assignment for owner in roster.list_owners(entries) if owner.assignment]
+    # The instructor may have renamed the assignment since its release.
+    known_names = {store.assignment, *(owner.assignment for owner in list_recorded_owners(store))}
+    if names and known_names.isdisjoint(names):
+        refuse_other_assignment(store, mode(names), table)
 
 
 def back_up_before_upgrade(table: Path, store: Store, release: str) -> None:
@@ -52,14 +65,14 @@ def back_up_before_upgrade(table: Path, store: Store, release: str) -> None:
         note(f"the grades before the upgrade are in {backup}, which k8sedu {release} can continue")
 
 
-def print_upgrade_summary(facts: Facts, grades: Sequence[Grade]) -> None:
+def print_upgrade_summary(facts: Facts, grades: Sequence[Grade], release: str) -> None:
     """Say how many grades an upgrade has changed. The lines on unsettled grades have the points."""
+    if is_this_release(release):
+        return
     count = sum(
         any(find_changed_points(facts, grade.result.student, grade.attempt))
         for grade in grades
         if grade.attempt
     )
     outcome = f"the points of {plural(count, 'student')} have" if count else "no points have"
-    click.echo(
-        f"upgraded from k8sedu {facts.release.upgraded_from} to {k8sedu.__version__}: {outcome} changed"
-    )
+    click.echo(f"upgraded from k8sedu {release} to {k8sedu.__version__}: {outcome} changed")

@@ -230,8 +230,8 @@ def _edition_of_class(current: Path, folder: Path, secret: Path, language: str) 
 def _expect_this_release(name: str, folder: Path) -> None:
     """Refuse to add notebooks to a class that another release of k8sedu has begun."""
     from k8sedu import __version__
+    from k8sedu.homework.assignment.released_by import is_this_release
     from k8sedu.homework.marking import class_release
-    from k8sedu.own_releases import is_this_release
 
     paths = [path for path in sorted(folder.glob("*/*.ipynb")) if path.stem == name]
     release = class_release.find_notebooks_release(paths)

@@ -50,7 +50,7 @@ from k8sedu.homework.assignment.judging import (
     plain,
     verdict,
 )
-from k8sedu.homework.assignment.released_by import describe_running_notebook
+from k8sedu.homework.assignment.released_by import print_other_release
 from k8sedu.homework.assignment.running_cell import (
     is_in_hidden_tests,
     isolate_arguments,
@@ -338,15 +338,9 @@ def check(
             Claim(label, call=answer, judge=judge, hint=hint, weight=weight, line=line)
         )
     else:
-        _print_other_release(ledger)
+        print_other_release(is_first_check=not ledger.findings)
         ledger.findings.append(ask(label, call, judge, hint=hint, weight=weight))
     return None
-
-
-def _print_other_release(ledger: Ledger) -> None:
-    """Say once for each question which release the class uses, if it is not this one."""
-    if not ledger.findings and (notice := describe_running_notebook()):
-        print(notice)  # noqa: T201 (nbgrader gives no points to a cell that writes to stderr)
 
 
 def _call_batch(call: Any, batch: Batch) -> Any:

@@ -13,7 +13,7 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.host.running_notebook import NOTEBOOK_PATHS, find_user_names
 from k8sedu.language import Words
-from k8sedu.own_releases import VERSION, get_named_version, is_same_release, is_this_release
+from k8sedu.own_releases import VERSION, get_named_version, is_same_release
 
 RELEASE_KEY = "release"
 """The field in the metadata of a student's notebook."""
@@ -27,6 +27,11 @@ OTHER_RELEASE = Words(
     "请向教师索取班级使用的版本。",
 )
 EITHER_RELEASE = Words("0.8.0 or 0.9.0", "0.8.0 或 0.9.0")
+
+
+def is_this_release(version: str) -> bool:
+    """Return True if this installation gives the same results as that version."""
+    return is_same_release(version, k8sedu.__version__)
 
 
 @cache
@@ -66,8 +71,13 @@ def describe_other_release(release: str) -> str:
     return OTHER_RELEASE.in_().format(release, k8sedu.__version__)
 
 
-def describe_running_notebook() -> str:
-    """Return `describe_other_release` for the notebook whose cell is running."""
+def print_other_release(*, is_first_check: bool) -> None:
+    """Say once for each question which release the running notebook needs, if it is another."""
+    if is_first_check and (notice := _describe_running_notebook()):
+        print(notice)  # noqa: T201 (nbgrader gives no points to a cell that writes to stderr)
+
+
+def _describe_running_notebook() -> str:
     names = find_user_names()
     for path in filter(None, map(names.get, NOTEBOOK_PATHS)):
         if notebook_release := _read_file_release(str(path)):

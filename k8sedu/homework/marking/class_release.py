@@ -13,13 +13,18 @@ import k8sedu
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import REFERENCE, Assignment, AssignmentError
-from k8sedu.homework.assignment.released_by import UNVERSIONED, read_release, recognize_release
+from k8sedu.homework.assignment.released_by import (
+    UNVERSIONED,
+    is_this_release,
+    read_release,
+    recognize_release,
+)
 from k8sedu.homework.assignment.split import SplitError, checks
 from k8sedu.homework.record.facts import Release
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.submissions.owners import owner_of
 from k8sedu.host.installing import write_commands_for_release
-from k8sedu.own_releases import VERSION, find_commit, is_this_release, rank_release
+from k8sedu.own_releases import VERSION, find_commit, rank_release
 
 MAX_SAMPLED_NOTEBOOKS = 51
 """The number of notebooks that are read to find the release of a class without a record."""

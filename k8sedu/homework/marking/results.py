@@ -12,9 +12,9 @@ from typing import Any, Literal, NamedTuple
 import k8sedu
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.check_data import Data, dump_check_data, load_check_data
+from k8sedu.homework.assignment.released_by import is_this_release
 from k8sedu.homework.marking.older_remarks import infer_kind
 from k8sedu.homework.remarks import Kind, Remark, kind_of
-from k8sedu.own_releases import is_this_release
 
 FORMAT = "k8sedu homework result 1"
 

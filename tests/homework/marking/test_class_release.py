@@ -161,6 +161,16 @@ def test_an_interrupted_upgrade_continues(monkeypatch):
     assert len(list(Path().glob("grades-*.results"))) == 1
 
 
+@pytest.mark.usefixtures("_next_release")
+def test_the_next_assignment_does_not_upgrade_an_old_table():
+    """Its notebooks would be recorded as wrong files, and unsettle the finished grades."""
+    shutil.copy("own.ipynb", "later.ipynb")
+    call("release later.ipynb --student ada -o later")
+    files = read_files()
+    assert "use a separate table for 'later'" in call(f"{GRADE} later --upgrade", code=1)
+    assert read_files() == files
+
+
 def test_only_a_newer_minor_version_can_upgrade(monkeypatch):
     """A patch release needs no upgrade, and an older release cannot make one."""
     monkeypatch.setattr(k8sedu, "__version__", f"{THIS.rpartition('.')[0]}.99")

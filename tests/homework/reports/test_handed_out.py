@@ -71,7 +71,9 @@ def test_an_answered_notebook_is_kept_without_a_checksum() -> None:
 
 @pytest.mark.parametrize("version", ["0.1.0", "0.2.0", "0.3.0"])
 def test_releasing_over_an_older_release(version: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Nothing has changed, so there is nothing to say."""
+    """The class would have notebooks of two releases."""
     monkeypatch.chdir(shutil.copytree(COMPAT / version / "homework", "old"))
     answer = call("release instructor/raft.ipynb --students class.csv")
-    assert (answer.exit_code, answer.stderr) == (0, "")
+    assert answer.exit_code == 1
+    assert f"release has notebooks of raft from k8sedu {version}" in answer.stderr
+    assert not Path("course.released").exists()
