@@ -49,6 +49,7 @@ from k8sedu.stage.widgets.recipes import Recipe as Recipe  # noqa: PLC0414 (expo
 from k8sedu.stage.widgets.run_recipes import find_page_recipe
 from k8sedu.stage.widgets.sessions import Session
 from k8sedu.stage.widgets.stored_actions import BOUNDARY, Replay
+from k8sedu.stage.widgets.stored_forms import has_other_run
 from k8sedu.trace import Trace
 from k8sedu.trace.moments import read_time_us
 
@@ -420,7 +421,7 @@ class Explorer(Player):
         if self._session is None and (cell := cell_id()):
             self._session = Session(f"{cell} {self._session_signature()}", Path.cwd())
             self.resume(self._session.recall())
-            if self.kept and self._session.had_other_run(self.run_digest):
+            if self.kept and has_other_run(self, self._session.recall_digest()):
                 sys.stderr.write(f"{OTHER_RUN.in_()}\n")
         super()._ipython_display_()
 

@@ -67,12 +67,12 @@ class Session:
         except OSError:
             return
 
-    def had_other_run(self, digest: str) -> bool:
-        """Return whether the stored actions led to a different run when they were stored."""
+    def recall_digest(self) -> str | None:
+        """Return the digest of the run to which the stored actions led, if the file has one."""
         try:
-            return self._read_section("runs").get(self.key, "") not in ("", digest)
+            return self._read_section("runs").get(self.key)
         except OSError:
-            return False
+            return None
 
     def _read_section(self, name: str) -> dict[str, Any]:
         """Return one part of the file, which has an entry for each laboratory."""

@@ -220,6 +220,17 @@ def name_opening(lab: Any) -> str:
 # -- other openings --------------------------------------------------------------------------------
 
 
+def has_other_run(lab: Any, stored_digest: str | None) -> bool:
+    """Return whether stored actions are known to have led to another run than the lab now has.
+    Release 0.3.0 stored no digest, and had other examples in the labs of Borg and of leases.
+    """
+    if stored_digest is not None:
+        return stored_digest not in ("", lab.run_digest)
+    if name_opening(lab) not in ("borg.lab", "etcd.lease_lab") or not lab.recorded_events:
+        return False
+    return not lab.opening_call.named.keys() & {"seed", "workload", "scene", "trace"}
+
+
 def list_preparations(lab: Any, events: Sequence[Event]) -> list[Event]:
     """Return the events that give a lab the run on which these actions began. The lease lab that
     had the controls in `FORMS` opened on an empty cluster.

@@ -25,6 +25,7 @@ from k8sedu.language import Words, language
 from k8sedu.sim.pins import drop_pins
 from k8sedu.stage.widgets.explore import OTHER_RUN, Explorer, Recipe
 from k8sedu.stage.widgets.run_recipes import FROM_RUN, unpack_argument
+from k8sedu.stage.widgets.stored_forms import has_other_run
 from k8sedu.trace import Trace
 from k8sedu.web.live.cells import run
 from k8sedu.web.live.limits import set_limits
@@ -100,7 +101,7 @@ def open_from_recipe(recipe: str, task_setup: TaskSetup | None = None) -> Explor
 def _note_other_run(laboratory: Explorer, recipe: str, notice: Words) -> None:
     """Show a notice if the events of a recipe have led to another run than when it was written."""
     _, *digest = json.loads(recipe)[_EVENTS_INDEX:]
-    if digest not in ([], [laboratory.run_digest]):
+    if has_other_run(laboratory, next(iter(digest), None)):
         laboratory.show(replace(laboratory.film, notice=notice))
 
 

@@ -157,7 +157,7 @@ def test_every_ready_plan_runs(scene: str) -> None:
     assert [control.value for control in laboratory.film.controls if control.id == "scene"] == [
         scene
     ]  # type: ignore[union-attr]  # a choice
-    do(laboratory, control="kill_client")
+    do(laboratory, action="crash", shape="client/c2")
     assert [control.value for control in laboratory.film.controls if control.id == "scene"] == [
         "own"
     ]  # type: ignore[union-attr]

@@ -11,7 +11,7 @@ from typing import Any
 import IPython
 import pytest
 
-from k8sedu import docker, etcd, kube, mesos, raft
+from k8sedu import borg, docker, etcd, kube, mesos, raft
 from k8sedu.host.running_notebook import cell_id
 from k8sedu.stage import Explorer
 from k8sedu.stage.widgets import explore
@@ -226,6 +226,17 @@ def test_an_action_that_cannot_be_repeated_is_listed_and_kept(shown: Shown) -> N
     assert (len(later.trace.script), later.kept, len(later.unrestored)) == (0, 5, 3)
     later.start_afresh()
     assert (later.unrestored, later.recorded_events) == ([], [])
+
+
+def test_a_file_without_digests_has_another_example_of_borg(
+    shown: Shown, capsys: pytest.CaptureFixture[str]
+) -> None:
+    """Release 0.3.0 wrote such files, and its lab opened on a generated cell."""
+    key = shown(borg.lab())._session.key
+    record = {"format": 1, "sessions": {key: [[3_000_000, 5, None, None, "cores", 1]]}}
+    Path(FILE).write_text(json.dumps(record), encoding="utf-8")
+    assert shown(borg.lab()).draft.cores == 1
+    assert "not the run that you left" in capsys.readouterr().err
 
 
 def test_the_picture_shows_the_last_action_that_was_restored(shown: Shown) -> None:
