@@ -129,7 +129,7 @@ def test_lessons_move_to_new_numbers(edition: Path, tmp_path: Path) -> None:
     }
     old, new = (Session(f"{number}_lease.ipynb cell lab", mine / "zh") for number in ("07", "10"))
     assert old.recall() == new.recall() == Session(new.key, mine).recall() == [CLICK]
-    assert new.had_other_run("another run")
+    assert new.recall_digest() == "a run"
     new.keep(())
     assert copies.copy_lessons(edition, mine).kept == ()
     assert new.recall() == [], "the student has started afresh"
