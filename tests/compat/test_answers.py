@@ -53,14 +53,16 @@ def load_released_edition(file: Path) -> Assignment:
     """Find the edition for a file of answers, as `grade --upgrade` does: in the record of a class,
     or else in the package.
     """
-    edition = read_digests(file.parents[1].name)[f"{file.stem}.ipynb"][:12]
+    digests = read_digests(file.parents[1].name)
+    edition = digests[f"{file.stem}.ipynb"][:12]
     results = file.parents[1] / f"homework-{file.stem}" / "g.results"
     if not results.is_dir():
         return load(find_for_owners([Owner("s1", 7, file.stem, edition)]))
     store = Store(results)
     content = store.read_file(store.list_copies()[SAVED_ASSIGNMENT_FILE])
     assignment = assemble(nb.parse(content, name=f"{file.stem}.ipynb"))
-    assert assignment.edition == edition
+    # Both languages have the same checks.
+    assert assignment.edition in (edition, digests[f"zh/{file.stem}.ipynb"][:12])
     return assignment
 
 
