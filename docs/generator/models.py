@@ -16,7 +16,7 @@ MODELS = ("raft", "etcd", "store", "borg", "scheduler", "service")
 """`store` stands for `etcd.run_commands`; each other name has a `simulate`."""
 ENTRY = re.compile(r"^ {4}(\w+): (.*(?:\n {8}.*)*)", re.MULTILINE)
 """An argument in a docstring, with its continuation lines."""
-SPELLED_OTHERWISE = {"script", "faults", "changes", "duration_ms"}
+SPELLED_OTHERWISE = {"script", "faults", "duration_ms"}
 """The script, and the arguments that only repeat it or `duration`."""
 
 
