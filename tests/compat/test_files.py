@@ -34,6 +34,9 @@ from k8sedu.trace.verbs import VerbError, verbs_of
 from k8sedu.workload import readers
 
 MARKS = {
+    "0.9.0/programs/10_copied_programs.py": pytest.mark.filterwarnings(
+        "ignore:The scenario .* sets 'defaults'"
+    ),
     "0.9.0/programs/12_graded_labs.py": pytest.mark.needs("sandbox"),
     "0.9.0/programs/13_refused_files.py": pytest.mark.needs("sandbox"),
     "0.9.0/programs/14_shipped_labs.py": pytest.mark.needs("sandbox"),
