@@ -55,7 +55,8 @@ WIDGET_SCRIPTS = {"stage/js/types.d.ts", *(f"stage/js/{name}.js" for name in WID
 """Python in a page sends no script to a widget, so it needs none of these."""
 FOR_TASKS = re.compile(
     r"mistune/.*\.py|k8sedu/web/live/tasks\.py|k8sedu/course/(steps|sketch)/\w+\.(py|js|css)"
-    r"|k8sedu/course/(__init__|lessons|lesson_list|lock_puzzle|managers|reader/(__init__|copies|digests))\.py"
+    r"|k8sedu/course/(__init__|lessons|lesson_list|lock_puzzle|managers|editions)\.py"
+    r"|k8sedu/course/reader/(__init__|copies|digests|working_copies)\.py"
     r"|k8sedu/course/lesson_list\.txt"
     r"|k8sedu/markup/(bundles|formulas|notebook|notices)\.py"
     r"|k8sedu/cli/kube/route/(input_files|request)\.py"  # without their packages, which need click
