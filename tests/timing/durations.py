@@ -1,4 +1,4 @@
-"""A pytest plugin that records how long each test takes, and prints the slowest files.
+"""A pytest plugin that records how long each test takes, and prints the time by folder.
 
 Each tier of the Makefile writes `build/times/TIER.json`, from which `slow_list` generates slow.txt.
 """
@@ -7,7 +7,7 @@ import json
 import os
 import time
 from collections import Counter
-from collections.abc import Generator
+from collections.abc import Generator, Mapping
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
@@ -33,6 +33,20 @@ def read_durations(path: Path) -> dict[str, Duration]:
     """Return the recorded functions by their ids, without the cases that need other programs."""
     recorded = json.loads(path.read_text(encoding="utf-8"))["plain"]
     return {function: Duration(**fields) for function, fields in recorded.items()}
+
+
+def sum_by_folder(files_s: Mapping[str, float]) -> Counter[str]:
+    """Add up the times of files for each folder below `tests/`, and for the package's doctests.
+
+    >>> sum_by_folder({"tests/raft/sim/a.py": 2, "tests/raft/b.py": 1, "k8sedu/sim/c.py": 1})
+    Counter({'tests/raft/': 3, 'k8sedu/': 1})
+    """
+    folders_s: Counter[str] = Counter()
+    for file, wall_s in files_s.items():
+        depth = 2 if file.startswith("tests/") else 1
+        folders = file.split("/")[:-1]
+        folders_s["/".join(folders[:depth]) + "/"] += wall_s
+    return folders_s
 
 
 def _used_cpu_s() -> float:
@@ -103,6 +117,9 @@ class Stopwatch:
             return
         self.path.parent.mkdir(parents=True, exist_ok=True)
         self.path.write_text(json.dumps(self.durations, default=asdict, indent=1), encoding="utf-8")
+        terminalreporter.section("time by folder, summed over the workers")
+        for folder, wall_s in sum_by_folder(self.files).most_common():
+            terminalreporter.line(f"{wall_s:6.0f} s  {folder}")
         terminalreporter.section(f"slowest files (all tests: {self.path})")
         for file, wall_s in self.files.most_common(SLOWEST_FILES):
             terminalreporter.line(f"{wall_s:6.0f} s  {file}")
