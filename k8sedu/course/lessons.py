@@ -141,10 +141,10 @@ def instruct(name: str) -> None:
 def ask(
     text: str,
     *,
-    on: Explorer | None = None,
+    on: "Explorer | None" = None,
     at_ms: float | None = None,
     values: Mapping[str, object] | None = None,
-) -> Question:
+) -> "Question":
     """Ask a question, and return it. Its `reveal` shows what happens, after the reader has
     answered.
 
@@ -172,14 +172,14 @@ def ask(
 @takes_turn
 def task(
     text: str,
-    check: Check | Puzzle,
+    check: "Check | Puzzle",
     *,
     on: Any,
     controls: Sequence[str] | None = None,
     run: Callable[[Any], object] | None = None,
     draw: Callable[[Any], object] | None = None,
     slide: Callable[[Any], object] | None = None,
-) -> Task:
+) -> "Task":
     """Set a task that checks itself.
 
     Args:
@@ -237,7 +237,7 @@ def task(
     return current
 
 
-def walkthrough(text: str, run: Trace, view: str | None = None, **options: Any) -> Player:
+def walkthrough(text: str, run: "Trace", view: str | None = None, **options: Any) -> "Player":
     """Return a walkthrough of a run. Its sentences are also its slides.
 
     Args:
@@ -261,7 +261,7 @@ def walkthrough(text: str, run: Trace, view: str | None = None, **options: Any) 
     return run.walkthrough(sentences, view, **options)
 
 
-def freeze(player: Player, title: str, caption: str, time_us: float | None = None) -> Player:
+def freeze(player: "Player", title: str, caption: str, time_us: float | None = None) -> "Player":
     """Return one picture of an animation, by default the last, as the situation of a question.
     It has your title and caption, because the animation's own might give the answer away.
     """

@@ -70,7 +70,7 @@ class Puzzle:
     experiments: Sequence[str] | None = None
     rules: Sequence[Goal] = ()
     cost: Cost | None = None
-    settle: Duration = "10s"
+    settle: "Duration" = "10s"
     is_timed: bool = False
     controls: Sequence[str] | None = None
     hints: Sequence[str | Words] = ()

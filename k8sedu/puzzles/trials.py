@@ -40,8 +40,8 @@ class Trial:
     """
 
     name: str | Words
-    script: OneOrMoreFaults | Callable[[Trace], OneOrMoreFaults] = ""
-    duration: Duration = "30s"
+    script: "OneOrMoreFaults | Callable[[Trace], OneOrMoreFaults]" = ""
+    duration: "Duration" = "30s"
     _: KW_ONLY
     goal: Goal | Sequence[Goal] = ()
     seed: int | None = None

@@ -32,8 +32,8 @@ FAILURE_BESIDE_PICTURE = (
 class PuzzleVerdict:
     """The result of `Puzzle.judge`. It is true if the design passes all trials."""
 
-    design: Design
-    results: tuple[TrialResult, ...]
+    design: "Design"
+    results: "tuple[TrialResult, ...]"
     """The trials in their order, up to the first one that fails."""
     priced_by: Cost | None
 

@@ -67,7 +67,7 @@ class Comparison:
         language: str | None = None,
         theme: Literal["auto", "light", "dark"] | None = None,
         **options: Any,
-    ) -> ComparisonPlayer:
+    ) -> "ComparisonPlayer":
         """Show the runs side by side, in one animation that you can edit and save."""
         from k8sedu.stage.widgets.clocks import ComparisonPlayer
 
@@ -88,7 +88,7 @@ class Comparison:
         view: str | None = None,
         *,
         at: Moment | None = None,
-        ax: Axes | Iterable[Axes] | None = None,
+        ax: "Axes | Iterable[Axes] | None" = None,
         figsize: tuple[float, float] | None = None,
         start: Moment | None = None,
         end: Moment | None = None,
@@ -97,7 +97,7 @@ class Comparison:
         language: str | None = None,
         theme: Theme | None = None,
         **options: Any,
-    ) -> list[Axes]:
+    ) -> "list[Axes]":
         """Stack the charts on one time axis, and return their Axes.
 
         `ax` is one Axes for each run, or a single one, whose place is divided among the runs.
@@ -122,7 +122,7 @@ class Comparison:
             ordinary_axes.share_time(rows, limits)
         return rows
 
-    def to_dataframe(self, what: str = "steps", **options: Any) -> DataFrame:
+    def to_dataframe(self, what: str = "steps", **options: Any) -> "DataFrame":
         """Return the rows of all runs in one table. Its first column, `run`, has the labels."""
         import pandas as pd
 

@@ -31,7 +31,7 @@ CURTAIN_OVERHANG = 3
 
 def walkthrough(
     picture: object, sentences: Iterable[Say | str | Words], *, title: str | Words = ""
-) -> Player:
+) -> "Player":
     """Explain any picture one sentence at a time. Show or save the result like any animation.
 
     Args:

@@ -235,7 +235,7 @@ class Trace:
                 warnings.warn(sentence, MisspelledNameWarning, stacklevel=2)
         return steps
 
-    def to_dataframe(self, what: str = "steps", **options: Any) -> DataFrame:
+    def to_dataframe(self, what: str = "steps", **options: Any) -> "DataFrame":
         """Return the steps, or another table of the run, as a pandas DataFrame.
 
         In "steps", the index is the number of the step. The columns are `time_ms`, `kind`, `actor`,
@@ -278,7 +278,7 @@ class Trace:
         language: str | None = None,
         theme: Literal["auto", "light", "dark"] | None = None,
         **options: Any,
-    ) -> Player:
+    ) -> "Player":
         """Show the run as an animation. Its `.save("run.gif")` also writes .html, .pptx and more.
 
         Args:
@@ -304,8 +304,8 @@ class Trace:
         return list(resolve_name("k8sedu.stage.verbs:list_parts")(self, view, options))
 
     def walkthrough(
-        self, sentences: Iterable[Say | str | Words], view: str | None = None, **options: Any
-    ) -> Player:
+        self, sentences: "Iterable[Say | str | Words]", view: str | None = None, **options: Any
+    ) -> "Player":
         """Build the picture up one sentence at a time. Save the result like any animation.
 
         Args:
@@ -322,7 +322,7 @@ class Trace:
     @suggests_keywords
     def explain(
         self, name: str | int, *, at: Moment | None = None, language: str | None = None
-    ) -> Explanation:
+    ) -> "Explanation":
         """Say what state something is in, and which steps led there.
 
         The result prints as text. A notebook also shows the deciding picture.
@@ -335,7 +335,7 @@ class Trace:
         explain: Callable[..., Explanation] = resolve_name("k8sedu.stage.explanation:explain")
         return explain(self, name, at, **collect_options({}, language=language))
 
-    def follow(self, pod: str | None = None, **options: Any) -> Player:
+    def follow(self, pod: str | None = None, **options: Any) -> "Player":
         """Follow a Pod of `kube.simulate` from kubectl to a client, and end on its verdict.
 
         Args:
@@ -345,7 +345,7 @@ class Trace:
         """
         return self.play("follow", **{"only": pod, **options})
 
-    def verdict(self, pod: str | None = None) -> Verdict:
+    def verdict(self, pod: str | None = None) -> "Verdict":
         """Return how far a Pod of `kube.simulate` got, why, and what was assumed.
 
         Args:
@@ -360,7 +360,7 @@ class Trace:
         view: str | None = None,
         *,
         at: Moment | None = None,
-        ax: Axes | None = None,
+        ax: "Axes | None" = None,
         figsize: tuple[float, float] | None = None,
         start: Moment | None = None,
         end: Moment | None = None,
@@ -371,7 +371,7 @@ class Trace:
         language: str | None = None,
         theme: Literal["light", "dark"] | None = None,
         **options: Any,
-    ) -> Axes:
+    ) -> "Axes":
         """Draw the run with matplotlib, and return the Axes. A time axis is in seconds.
 
         Args:
@@ -417,7 +417,7 @@ class Trace:
         step = at if isinstance(at, Step) else self._find_step(max(time_us, self.step(0).time_us))
         return grapher.call(self, step)
 
-    def lab(self, view: str | None = None, **options: Any) -> Explorer:
+    def lab(self, view: str | None = None, **options: Any) -> "Explorer":
         """Open a lab in which you continue the run by hand.
 
         Args:
@@ -435,7 +435,7 @@ class Trace:
     @suggests_keywords
     def fork(
         self,
-        script: str | Fault | Iterable[str | Fault] = "",
+        script: "str | Fault | Iterable[str | Fault]" = "",
         *,
         at: Moment | None = None,
         duration: Duration | None = None,

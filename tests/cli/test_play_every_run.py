@@ -48,6 +48,10 @@ SAME_RUNS = {"day_with", "fork", "rerun", "run_scenario"}
 """Functions that return the same type of run as one in the table."""
 
 
+def _returns_trace(function: Callable[..., Any]) -> bool:
+    return inspect.signature(function).return_annotation in (Trace, "Trace")
+
+
 def _makers() -> Iterator[tuple[str, Any]]:
     """Return every public function that returns a run."""
     for file in sorted(ROOT.rglob("__init__.py")):
@@ -55,7 +59,7 @@ def _makers() -> Iterator[tuple[str, Any]]:
             package = import_module(".".join(["k8sedu", *file.parent.relative_to(ROOT).parts]))
             for name in set(public_names(package)) - SAME_RUNS:
                 value = getattr(package, name)
-                if inspect.isfunction(value) and value.__annotations__.get("return") == "Trace":
+                if inspect.isfunction(value) and _returns_trace(value):
                     yield f"{package.__name__}.{name}", value
 
 

@@ -2,6 +2,7 @@
 
 import importlib
 import inspect
+from annotationlib import Format
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
@@ -44,7 +45,8 @@ def views_of(system: str) -> dict[str, Callable[[Trace], Any]]:
 
 
 def needs_only_a_trace(view: Callable[..., Any]) -> bool:
-    first, *others = [*inspect.signature(view).parameters.values(), None]
+    signature = inspect.signature(view, annotation_format=Format.STRING)
+    first, *others = [*signature.parameters.values(), None]
     return (
         first is not None
         and first.annotation == "Trace"

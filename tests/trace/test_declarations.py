@@ -6,7 +6,16 @@ from collections.abc import Iterator, Mapping
 from functools import cache
 from pathlib import Path
 from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, NotRequired, Union, get_args, get_origin, get_type_hints
+from typing import (
+    Annotated,
+    Any,
+    Literal,
+    NotRequired,
+    Union,
+    get_args,
+    get_origin,
+    get_type_hints,
+)
 
 import pytest
 from support import runs
@@ -62,6 +71,7 @@ def fields_of(declaration: type) -> dict[str, Any]:
 
 def mistakes(value: Any, hint: Any, path: str, checked: set[tuple[int, Any]]) -> Iterator[str]:
     """Yield how a value differs from a type. Parts that frames share are checked only once."""
+    hint = getattr(hint, "__value__", hint)  # what a `type` statement stands for
     origin, parts = get_origin(hint), get_args(hint)
     if hint is Any or (value is None and NoneType in parts) or (id(value), hint) in checked:
         return

@@ -10,8 +10,8 @@ if TYPE_CHECKING:
 
 
 def open_at(
-    player: Player, time_us: int | None = None, *, title: str = "", slide: str = ""
-) -> Player:
+    player: "Player", time_us: int | None = None, *, title: str = "", slide: str = ""
+) -> "Player":
     """Move a player to a time, or to its last step, and return it. Unlike `player.step`, this also
     applies on a page. A `title` replaces the headline of every step, and `slide` replaces the
     caption with which slides show this moment.

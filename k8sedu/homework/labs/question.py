@@ -81,7 +81,7 @@ class LabQuestion:
         self,
         start: Trace | Puzzle,
         checks: Mapping[Text, Any] | Sequence[Criterion] = (),
-        duration: Duration | None = None,
+        duration: "Duration | None" = None,
         *,
         lines: Sequence[str] | None = None,
         max_lines: int | None = None,

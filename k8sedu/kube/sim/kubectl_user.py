@@ -52,7 +52,7 @@ class KubectlUser:
         files: file name → the text of a manifest.
     """
 
-    def __init__(self, cluster: Cluster, files: Mapping[str, str]) -> None:
+    def __init__(self, cluster: "Cluster", files: Mapping[str, str]) -> None:
         self.cluster = cluster
         cluster.terminal = self
         self.connection = cluster.connect(NAME)

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     import networkx as nx
 
 
-def causes(trace: Trace) -> nx.DiGraph[int]:
+def causes(trace: Trace) -> "nx.DiGraph[int]":
     """Return the steps of a run as a graph, with an edge from each cause to its effect.
 
     `networkx.ancestors` returns all causes of a step, and `networkx.descendants` returns all its
@@ -71,7 +71,7 @@ def causes_until(trace: Trace, step: Step) -> nx.DiGraph[int]:
 
 def object_graph(
     trace: Trace, step: SupportsIndex | Step = -1, *, relation: str = ""
-) -> nx.DiGraph[str]:
+) -> "nx.DiGraph[str]":
     """Return the objects after a step as a graph of their relations: `owns`, `selects`, `runs on`,
     `mounts`, `is bound to`, `scales`.
 

@@ -41,7 +41,7 @@ class ComparisonPlayer(Player):
         return players
 
 
-def together(*players: Player) -> HBox:
+def together(*players: Player) -> "HBox":
     """Show players in a row with a common clock: if you play, pause or seek in one, the others
     follow.
 

@@ -124,7 +124,7 @@ class Player(ConnectedWidget):
     write_origin: ClassVar[OriginWriter | None] = None
     """Returns the attribute with which a live deck opens a film as a lab; see `slides.live`."""
     origin: Origin | None = None
-    unedited: "Player | None" = None  # noqa: UP037 (traitlets reads it at once)
+    unedited: "Player | None" = None  # quoted, because traitlets reads it at once
     """The player from which `edit` has taken the steps."""
     _sent: Encoded | None = None
     """The film that the browser has."""
@@ -379,10 +379,10 @@ class Player(ConnectedWidget):
         self,
         step: int | str | Step | None = None,
         *,
-        ax: Axes | None = None,
+        ax: "Axes | None" = None,
         theme: Theme = "light",
         language: str | None = None,
-    ) -> Axes:
+    ) -> "Axes":
         """Draw one picture with matplotlib, for a paper. `step` is as in `still`."""
         from k8sedu.stage.plots.figure import figure
 

@@ -255,7 +255,7 @@ def machine_shares(trace: Trace, at_us: int, resource: str) -> Iterator[float]:
 def waits_by_priority(
     runs: Mapping[str, Trace],
     *,
-    axes: Sequence[Axes] | None = None,
+    axes: "Sequence[Axes] | None" = None,
     language: str | None = None,
     theme: Theme = "light",
 ) -> list[Axes]:

@@ -32,7 +32,7 @@ CHARACTERS_MAX = 200_000
 TYPING_S = 5
 
 
-def begin(given: Mapping[str, Any]) -> ServedCluster:
+def begin(given: Mapping[str, Any]) -> "ServedCluster":
     """Serve a student's broken shop to the real kubectl. The cluster takes a few seconds to reach
     its broken state.
     """
@@ -49,7 +49,7 @@ def begin(given: Mapping[str, Any]) -> ServedCluster:
     return served
 
 
-def kubectl(served: ServedCluster, command: str) -> None:
+def kubectl(served: "ServedCluster", command: str) -> None:
     """Run a command without the real kubectl, and print its output or its error."""
     with served.changed:
         served.catch_up()
@@ -70,7 +70,7 @@ def lines_of(served: ServedCluster, given: Mapping[str, Any]) -> str:
     return "\n".join(line.format(SYSTEM) for line in lines[len(shop_of(given).lines) :])
 
 
-def hand_in(served: ServedCluster, given: Mapping[str, Any]) -> None:
+def hand_in(served: "ServedCluster", given: Mapping[str, Any]) -> None:
     """Write the session to its answer cell, replacing the current content. If the cell cannot be
     changed, print the session.
     """

@@ -139,7 +139,7 @@ def _exceeds_burst(run: Trace, _: object) -> bool:
 def simulate(
     script: OneOrMoreFaults = DEFAULT_SCRIPT,
     *,
-    objects: Objects | None = None,
+    objects: "Objects | None" = None,
     service_name: str | None = None,
     duration: Duration | None = None,
     mode: ModeName = "iptables",

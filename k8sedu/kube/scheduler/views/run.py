@@ -434,7 +434,7 @@ def _assign_roles(selected: Sequence[Moment]) -> Iterator[Moment]:
         yield moment._replace(role="detail") if is_detail else moment
 
 
-def table(trace: Trace) -> pd.DataFrame:
+def table(trace: Trace) -> "pd.DataFrame":
     """Return a run as a table: one row per step or line, and only one for a node that joins.
 
     Columns: time_ms float64, kind str, actor str, pod str, node str, says str (the step's caption,

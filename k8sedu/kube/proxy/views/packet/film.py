@@ -158,7 +158,7 @@ LEGEND = (
 )
 
 
-def walk_table(walk: Walk) -> pd.DataFrame:
+def walk_table(walk: Walk) -> "pd.DataFrame":
     """Return a table with one row per step of the request and the reply.
 
     Columns: way ("there" or "back"), hook, table, chain, number int64, rule, is_match bool,

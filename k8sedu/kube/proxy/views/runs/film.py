@@ -219,7 +219,7 @@ def _build_jumps(steps: tuple[Step, ...]) -> tuple[Jump, ...]:
     return tuple(Jump(label, indices) for label, indices in targets.items() if indices)
 
 
-def table(trace: Trace) -> pd.DataFrame:
+def table(trace: Trace) -> "pd.DataFrame":
     """Return a run as a table with one row per step.
 
     `endpoint` is the Pod of a request, and `says` is the caption in the chosen language.
