@@ -19,9 +19,9 @@ from k8sedu.etcd.store.mvcc import Store
 from k8sedu.trace import Frozen
 
 EMPTY = Frozen()
-Generations = tuple[tuple[str, ...], ...]
+type Generations = tuple[tuple[str, ...], ...]
 """The revisions of a key, one row per generation; "t" marks a tombstone: (("2", "3t"), ("5",))."""
-RecordRow = tuple[str, str, str, bool, int]
+type RecordRow = tuple[str, str, str, bool, int]
 """Revision, key, value, whether the record is a tombstone, lease."""
 
 

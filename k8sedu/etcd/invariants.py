@@ -31,7 +31,7 @@ from k8sedu.etcd.store.mvcc import Store
 from k8sedu.language import Words, plural
 from k8sedu.trace import Frozen, Trace
 
-Predicate = Callable[[Frozen | None, Frozen], str]
+type Predicate = Callable[[Frozen | None, Frozen], str]
 
 ESCAPED = re.compile(rb"\\x([0-9a-f]{2})")
 """An escaped byte in a key, as in frames."""

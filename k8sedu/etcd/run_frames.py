@@ -15,9 +15,9 @@ from k8sedu.trace import Step
 BATCH_US = 100_000
 """Interval at which the database is written."""
 
-KeyRow = tuple[str, str, int, int, int, int]
+type KeyRow = tuple[str, str, int, int, int, int]
 """Key, value, create_revision, mod_revision, version, lease."""
-WatcherRow = tuple[str, int, str, str, int, str]
+type WatcherRow = tuple[str, int, str, str, int, str]
 """Client, watch, key, range_end, next_revision, group."""
 
 

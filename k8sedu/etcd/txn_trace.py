@@ -31,7 +31,7 @@ from k8sedu.etcd.store.txn import FIELDS, holds
 from k8sedu.trace import Frozen
 
 SIGNS = {"EQUAL": "=", "NOT_EQUAL": "≠", "GREATER": ">", "LESS": "<"}
-Seen = tuple[tuple[str, str, int], ...]
+type Seen = tuple[tuple[str, str, int], ...]
 """Rows of key, value and `mod_revision`."""
 
 

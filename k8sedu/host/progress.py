@@ -27,7 +27,7 @@ from k8sedu.host.running_notebook import find_shell, is_in_kernel
 from k8sedu.language import Words, localize
 from k8sedu.text.control_characters import escape_controls
 
-Mode = Literal["off", "interactive", "always"]
+type Mode = Literal["off", "interactive", "always"]
 
 __all__ = ["show"]
 

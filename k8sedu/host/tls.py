@@ -21,9 +21,9 @@ HTTP2 = "h2"
 HANDSHAKE = b"\x16"
 """The first byte of an encrypted connection."""
 PIECE_BYTES = 65_536
-Owner = tuple[tuple[str, str], ...]
+type Owner = tuple[tuple[str, str], ...]
 """The name in a certificate, such as `(("organizationName", "dev"), ("commonName", "jane"))`."""
-Link = tuple[Any, Any]
+type Link = tuple[Any, Any]
 """The addresses of a connection's client and server. No two open connections have the same ones."""
 
 

@@ -30,7 +30,7 @@ COLUMN_GAP = re.compile(r"\S(?: {2,}|\t+| ?[|│┃] )\S")
 WIDEST_TABLE = 300
 """Number of characters beyond which wrapped lines are easier to read than tiny ones."""
 
-Line = list[tuple[str, frozenset[str]]]
+type Line = list[tuple[str, frozenset[str]]]
 """Pieces of text, each with its styles."""
 
 

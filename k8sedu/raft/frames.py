@@ -19,7 +19,7 @@ from k8sedu.trace.declarations import meanings
 
 EMPTY = Frozen()
 NO_FOLLOWER_PROGRESS = (EMPTY, EMPTY, EMPTY)
-Row = tuple[int, int, str, Any]
+type Row = tuple[int, int, str, Any]
 
 
 class NodeFrame(TypedDict):

@@ -352,7 +352,7 @@ def _delay_message(_trace: Trace, message: str, now_ms: float, _value: Any) -> l
     return [make.delay_message(int(message), by_ms=DELAY_MS, at_ms=now_ms)]
 
 
-FaultFactory = Callable[[Trace, str, float, Any], list[Fault]]
+type FaultFactory = Callable[[Trace, str, float, Any], list[Fault]]
 
 FAULTS: dict[str, FaultFactory] = {
     "stop_leader": lambda trace, _, now, __: _stop_leader(trace, now),

@@ -24,9 +24,9 @@ from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.settings import read_value
 from k8sedu.trace.scalars import DurationRange, Number
 
-Link = tuple[str, str]
+type Link = tuple[str, str]
 """A link, from a sender to a receiver."""
-Sides = tuple[tuple[str, ...], ...]
+type Sides = tuple[tuple[str, ...], ...]
 
 
 class NetworkError(K8sEduError, ValueError):

@@ -46,7 +46,7 @@ from k8sedu.stage.export.template import HEIGHT, WIDTH, Layout, Template, load_t
 from k8sedu.stage.scenes.text_metrics import BOLD, wrap
 from k8sedu.stage.scenes.theme import Theme
 
-SurveyedElement = Mapping[str, Any]
+type SurveyedElement = Mapping[str, Any]
 """One thing that `survey.js` has found on a slide."""
 
 _NO_FRAGMENT = -1

@@ -15,7 +15,7 @@ from k8sedu.sim.settings import whole_number_rule
 from k8sedu.trace import Trace
 from k8sedu.trace.frozen import short
 
-Rows = list[dict[Any, Any]] | pd.DataFrame
+type Rows = list[dict[Any, Any]] | pd.DataFrame
 POLICY_SETTINGS = ("scorer", "balancer")
 
 

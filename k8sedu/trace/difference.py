@@ -22,7 +22,7 @@ from typing import Any
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.trace.frozen import Frozen, freeze
 
-Difference = dict[str, Any] | list[Any]
+type Difference = dict[str, Any] | list[Any]
 
 
 class DifferenceError(K8sEduError, ValueError):

@@ -34,7 +34,7 @@ FORMAT = "k8sedu trace"
 VERSION = 1
 COLUMNS = ["index", "time_us", "kind", "actor", "detail", "frame"]
 
-Row = tuple[int, int, str, str, Frozen, Frozen | None]
+type Row = tuple[int, int, str, str, Frozen, Frozen | None]
 
 _encoder = json.JSONEncoder(separators=(",", ":"), allow_nan=False)
 _sorting_encoder = json.JSONEncoder(sort_keys=True, separators=(",", ":"), allow_nan=False)

@@ -24,7 +24,7 @@ from k8sedu.workload.resources import Resources
 
 COMMAND_DELAY_US = 1_000
 NO_LOADS = Frozen()
-EventCallback = Callable[[str, str, Mapping[str, Any]], None]
+type EventCallback = Callable[[str, str, Mapping[str, Any]], None]
 
 
 class Machines:

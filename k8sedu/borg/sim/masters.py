@@ -40,7 +40,7 @@ RECORDED_EVENTS = frozenset(
 )
 """The events of a Raft server that become steps of the trace."""
 
-EventCallback = Callable[[str, str, Mapping[str, Any]], None]
+type EventCallback = Callable[[str, str, Mapping[str, Any]], None]
 
 
 class Applied(NamedTuple):

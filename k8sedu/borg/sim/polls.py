@@ -19,7 +19,7 @@ from k8sedu.borg.sim.machines import Machines
 from k8sedu.borg.sim.masters import Masters
 from k8sedu.trace import Frozen, freeze
 
-EventCallback = Callable[[str, str, Mapping[str, Any]], None]
+type EventCallback = Callable[[str, str, Mapping[str, Any]], None]
 
 
 class Polls:

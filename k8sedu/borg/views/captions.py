@@ -13,7 +13,7 @@ from k8sedu.trace import Step
 from k8sedu.workload.views.captions import caption as common_caption
 from k8sedu.workload.views.line_steps import COMMAND, NO_EFFECT
 
-CaptionBuilder = Callable[[Step], Statement]
+type CaptionBuilder = Callable[[Step], Statement]
 
 
 def caption(step: Step) -> Words:

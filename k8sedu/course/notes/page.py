@@ -31,7 +31,7 @@ COUNTED = Words(
     "{} sentences: {} right, {} corrected, {} open questions answered.",
     "共 {} 句：{} 句对，{} 句纠正，解答 {} 个问题。",
 )
-Link = Callable[[Lesson], str]
+type Link = Callable[[Lesson], str]
 """Returns the link to a lesson, or an empty string for a planned one."""
 
 

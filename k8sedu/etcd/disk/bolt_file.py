@@ -30,7 +30,7 @@ PAGE_BYTES = 4096
 MAX_ELEMENTS = 0xFFFF
 _CHILDREN_PER_BRANCH = 64
 _FREELIST_PAGE = 2
-Pair = tuple[bytes, bytes]
+type Pair = tuple[bytes, bytes]
 
 
 class BoltFile:

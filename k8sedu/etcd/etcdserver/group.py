@@ -60,7 +60,7 @@ MAX_INTERNAL_TICKETS = 1_000
 AT_LEADER = (LeaseKeepAliveRequest, LeaseTimeToLiveRequest)
 """Requests that only the leader can answer, because only it tracks the remaining TTL of leases."""
 
-EventListener = Callable[[str, str, dict[str, Any]], None]
+type EventListener = Callable[[str, str, dict[str, Any]], None]
 """Called for each event of a member, with the member's name, the kind of event (such as
 `become_leader`) and its details.
 """

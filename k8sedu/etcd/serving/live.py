@@ -49,7 +49,7 @@ PROGRESS_TICKS = 6_000
 """
 SIZES = (1, 3, 5)
 
-Journal = Callable[[Any, Any], None]
+type Journal = Callable[[Any, Any], None]
 """Called with every request and its response or error."""
 
 

@@ -45,7 +45,7 @@ RECONNECT_DELAY_S = 0.5
 """Delay before reconnecting."""
 NEEDS_CERTIFICATE = "it requires a client certificate, so pass cacert, cert and key, as for etcdctl"
 UNKNOWN_ISSUER = "pass the certificate of the issuer as cacert, or set SSL_CERT_FILE to it"
-File = str | os.PathLike[str]
+type File = str | os.PathLike[str]
 
 HINTS = (
     ("refused", "it may not be running, or may listen on a different port"),
@@ -66,7 +66,7 @@ HINTS = (
 )
 """Part of an error's text → a hint for the user."""
 
-Changed = Callable[[int, tuple[KeyValue, ...]], None]
+type Changed = Callable[[int, tuple[KeyValue, ...]], None]
 """Called with each new revision and its changes; a deletion has version 0."""
 
 

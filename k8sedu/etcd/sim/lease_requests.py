@@ -29,7 +29,7 @@ RETRY_US = 50_000
 DIAL_US = 1_000_000
 """How long a member tries to connect to a peer, in addition to one election timeout."""
 
-LeaseRequest = LeaseKeepAliveRequest | LeaseTimeToLiveRequest
+type LeaseRequest = LeaseKeepAliveRequest | LeaseTimeToLiveRequest
 
 
 class Environment(waiting.Environment, Protocol):

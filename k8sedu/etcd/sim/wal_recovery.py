@@ -44,7 +44,7 @@ FORMS = {
 }
 """Every command with its arguments."""
 
-_CommandHandler = Callable[[list[str]], dict[str, object]]
+type _CommandHandler = Callable[[list[str]], dict[str, object]]
 """Takes the arguments of a command, and returns the detail of its step."""
 
 

@@ -14,7 +14,7 @@ from k8sedu.homework.answers.places import places
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.notebook import Cell, Notebook
 
-Located = Sequence[tuple[Cell, int | None]]
+type Located = Sequence[tuple[Cell, int | None]]
 """The submitted cells, each with its place, or with None if the student has added it."""
 
 

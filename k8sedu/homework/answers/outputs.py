@@ -26,7 +26,7 @@ SAFE_SVG = '<!doctype html><title>Drawing</title><img alt="" src="data:image/svg
 page.
 """
 
-Pictures = tuple[tuple[str, str], ...]
+type Pictures = tuple[tuple[str, str], ...]
 """The file name of each picture, with its content in base64."""
 
 

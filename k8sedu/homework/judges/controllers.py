@@ -33,8 +33,8 @@ from k8sedu.kube.views.cluster.film import film as kube_film
 from k8sedu.language import Words
 from k8sedu.trace import Trace
 
-Document = dict[str, Any]
-_Scripts = list[tuple[str, ...]]
+type Document = dict[str, Any]
+type _Scripts = list[tuple[str, ...]]
 SIZES = (2, 3)
 """The possible sizes of a shop."""
 GAP_S = 4

@@ -120,7 +120,7 @@ TXN_LABELS = (
 """The levels of `Transaction`. Each includes those before it."""
 TXN_WEIGHTS = (2, 2, 1)
 
-Histories = Mapping[tuple[str, ...], bool]
+type Histories = Mapping[tuple[str, ...], bool]
 """Commands of other clients → whether the transaction must write after them."""
 
 

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from k8sedu.stage.scenes.scene import Scene
     from k8sedu.stage.widgets.player import Player
 
-Logs = Mapping[str, Sequence[int]]
+type Logs = Mapping[str, Sequence[int]]
 
 CAN_EXIST = Words("Which logs can exist?", "哪些日志可能存在？")
 FOLLOWERS = Words("Which followers are possible?", "哪些跟随者是可能的？")

@@ -37,7 +37,7 @@ from k8sedu.homework.record.verdicts import combine_verdicts, list_verdicts
 from k8sedu.homework.remarks import Kind, as_remark, kind_of
 from k8sedu.homework.submissions.roster import NOTHING, Submission
 
-Progress = Callable[[Result], object]
+type Progress = Callable[[Result], object]
 """Function that `grade` calls with every result."""
 
 

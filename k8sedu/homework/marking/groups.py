@@ -32,7 +32,7 @@ NO_GROUP_LABELS = frozenset(
     {"", "-", "no groups", "keine gruppen", "aucun groupe", "sin grupos", "没有小组"}
 )
 
-Groups = Mapping[str, tuple[str, ...]]
+type Groups = Mapping[str, tuple[str, ...]]
 """The group's name → the ids of its students."""
 
 

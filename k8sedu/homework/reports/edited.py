@@ -20,7 +20,7 @@ from k8sedu.text.csv_tables import Column, Row, Table, TableError
 from k8sedu.text.decoding import TextInputError
 from k8sedu.text.numerals import AmbiguousNumberError, read
 
-Older = Callable[[str], Iterable[Result]]
+type Older = Callable[[str], Iterable[Result]]
 """Function that returns a student's older results."""
 
 

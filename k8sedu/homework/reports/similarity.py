@@ -57,7 +57,7 @@ majority.
 """
 CAUTION = "a short task has few natural solutions, so independent answers often match"
 
-Fingerprints = Mapping[int, int]
+type Fingerprints = Mapping[int, int]
 """Hash of a window → the line in which it begins."""
 
 

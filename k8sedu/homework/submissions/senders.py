@@ -21,7 +21,7 @@ from k8sedu.homework.submissions.students import Student
 from k8sedu.homework.submissions.submitted_files import read_content
 from k8sedu.homework.submissions.wrong_files import IsWrong
 
-Groups = Mapping[str, tuple[str, ...]]
+type Groups = Mapping[str, tuple[str, ...]]
 
 
 def list_by_sender(

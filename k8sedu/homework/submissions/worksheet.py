@@ -33,9 +33,9 @@ _OUTCOME = re.compile(r"([^:]+): (?![\d.,]+/)")
 """Captures the name in `Teamwork: Good`, but not the question in our own comment `q1: 3/4`."""
 _STATUS_NAMES = (STATUS.name, *STATUS.others)
 
-Rows = Mapping[int, list[str]]
+type Rows = Mapping[int, list[str]]
 """The number of a row's first line → its cells."""
-Columns = Sequence[Sequence[str]]
+type Columns = Sequence[Sequence[str]]
 """The students' cells in each column."""
 
 

@@ -11,7 +11,7 @@ from k8sedu.homework.answers.unanswered import has_released_answers
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import NotebookError
 
-IsWrong = Callable[[Path], bool]
+type IsWrong = Callable[[Path], bool]
 """Returns True if a notebook's file must not displace the student's work."""
 
 

@@ -14,7 +14,7 @@ from typing import Any
 from k8sedu.kube.api.resources import read_resource_table
 from k8sedu.kube.api.schema.go_types import index_struct_fields, is_struct_type, type_of
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 EVENT: Document = {
     "eventTime": None,
     "reportingComponent": "",

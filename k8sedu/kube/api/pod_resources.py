@@ -17,7 +17,7 @@ from typing import Literal
 from k8sedu.kube.api.objects.pod import Container, Pod, PodSpec, ResourceRequirements
 from k8sedu.kube.api.quantity import Quantity
 
-Amounts = dict[str, Quantity]
+type Amounts = dict[str, Quantity]
 ZERO = Quantity("0")
 
 

@@ -10,7 +10,7 @@ from k8sedu.kube.api.field_errors import FieldError
 from k8sedu.kube.api.quantity import Quantity, QuantityError
 from k8sedu.kube.api.times import TIME, convert_foreign_time
 
-Reader = Callable[[Any, str], Any]
+type Reader = Callable[[Any, str], Any]
 """A parser. It is called with a plain value and the path of the field, and returns the value for
 the object.
 """

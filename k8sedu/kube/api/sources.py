@@ -12,7 +12,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.host.files import MAX_FILE_BYTES, read_text
 from k8sedu.kube.api.objects.meta import ApiObject
 
-type Objects = str | PathLike[str] | ApiObject | Mapping[str, Any] | Iterable["Objects"]
+type Objects = str | PathLike[str] | ApiObject | Mapping[str, Any] | Iterable[Objects]
 STDIN = Path("-")
 SUFFIXES = {".yaml", ".yml", ".json"}
 CONTENT = re.compile(r"^[ \t]*(?!---[ \t\r]*$)[^\s#]", re.MULTILINE)

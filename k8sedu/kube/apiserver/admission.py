@@ -32,9 +32,9 @@ from k8sedu.kube.apiserver.admission_plugins import storage as admission_storage
 from k8sedu.kube.apiserver.admission_plugins.ingress_class import set_default_ingress_class
 from k8sedu.kube.apiserver.lookup import Lookup
 
-Mutates = Callable[[Lookup, Any], Any]
+type Mutates = Callable[[Lookup, Any], Any]
 """Returns the changed object, or raises an error."""
-Validates = Callable[[Lookup, Any], None]
+type Validates = Callable[[Lookup, Any], None]
 """Raises an error if the object is rejected."""
 
 

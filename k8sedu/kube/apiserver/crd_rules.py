@@ -35,8 +35,8 @@ from k8sedu.kube.apiserver.cel.values import (
     type_of,
 )
 
-Rule = Mapping[str, Any]
-Warn = Callable[[str], None]
+type Rule = Mapping[str, Any]
+type Warn = Callable[[str], None]
 RULES = "x-kubernetes-validations"
 REASONS = ("FieldValueInvalid", "FieldValueForbidden", "FieldValueRequired", "FieldValueDuplicate")
 RESOURCE = {"x-kubernetes-embedded-resource": True}

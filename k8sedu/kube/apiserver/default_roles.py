@@ -18,8 +18,8 @@ from typing import Any
 
 from k8sedu.kube.validation.role_rules import RBAC
 
-Document = dict[str, Any]
-Rule = tuple[str, str, str]
+type Document = dict[str, Any]
+type Rule = tuple[str, str, str]
 """(group, resources, verbs)"""
 READ_VERBS = "get list watch"
 WRITE = "create delete deletecollection patch update"

@@ -53,7 +53,7 @@ from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.apiserver.storage import Storage
 from k8sedu.kube.validation.role_rules import RBAC
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 SESSIONS = ("exec", "attach", "portforward")
 """The subresources of a Pod that connect a client to the Pod's node."""
 ACTIONS: Mapping[str, Callable[[Write], Any]] = {

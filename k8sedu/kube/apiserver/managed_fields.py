@@ -36,7 +36,7 @@ from k8sedu.kube.apiserver.field_management.layouts import Layout, Schema, item_
 
 BEFORE_FIRST_APPLY = "before-first-apply"
 """The owner of all fields that existed before the first apply."""
-Document = dict[str, Any]
+type Document = dict[str, Any]
 
 
 class Manager(NamedTuple):

@@ -54,7 +54,7 @@ from k8sedu.kube.apiserver.webhooks import (
     webhook_problems,
 )
 
-Document = Mapping[str, Any]
+type Document = Mapping[str, Any]
 ADMISSION = "admissionregistration.k8s.io"
 CODES = {"Invalid": 422, "Forbidden": 403, "Unauthorized": 401, "RequestEntityTooLarge": 413}
 VARIABLES = dict.fromkeys(

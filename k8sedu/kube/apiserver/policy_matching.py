@@ -11,7 +11,7 @@ from k8sedu.kube.api.kinds import group
 from k8sedu.kube.api.objects import Namespace
 from k8sedu.kube.api.objects.meta import ApiObject, LabelSelector
 
-Document = Mapping[str, Any]
+type Document = Mapping[str, Any]
 
 
 class Write(NamedTuple):

@@ -30,7 +30,7 @@ from k8sedu.kube.validation.role_rules import RBAC
 ACCOUNTS = "system:serviceaccount:"
 """The prefix of a service account's user name; `NAMESPACE:NAME` follows."""
 AUTHENTICATION = "authentication.k8s.io"
-Document = Mapping[str, Any]
+type Document = Mapping[str, Any]
 
 
 class User(NamedTuple):

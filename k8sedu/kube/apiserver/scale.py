@@ -10,7 +10,7 @@ from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.printing.jsonpath import find
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 
 
 def build_scale(

@@ -75,7 +75,7 @@ NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system")
 CLASSES = {"system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000}
 """The PriorityClasses that exist in every cluster → their values."""
 GENERATED_TRIES = 8
-PatchType = Literal["strategic", "merge", "json"]
+type PatchType = Literal["strategic", "merge", "json"]
 
 
 class ApiServer:

@@ -31,7 +31,7 @@ from k8sedu.kube.apiserver.services.backends import obstacle_of
 if TYPE_CHECKING:
     from ssl import SSLSocket
 
-Document = Mapping[str, Any]
+type Document = Mapping[str, Any]
 REVIEW = {"kind": "AdmissionReview", "apiVersion": "admission.k8s.io/v1"}
 MAX_RESPONSE_BYTES = 3 * 1024 * 1024
 EFFECTS = ("None", "NoneOnDryRun")

@@ -21,7 +21,7 @@ from k8sedu.kube.apiserver.listing import Listing
 from k8sedu.kube.apiserver.rbac import User
 from k8sedu.kube.apiserver.resources import Resource
 
-Kind = type[ApiObject] | str
+type Kind = type[ApiObject] | str
 
 
 class Client:

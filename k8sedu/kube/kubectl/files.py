@@ -22,7 +22,7 @@ from k8sedu.kube.api.schema.unknown import unknown_fields
 from k8sedu.kube.apiserver.handling.go_errors import find_wrong_type
 from k8sedu.kube.kubectl.call import Call
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 
 
 class Manifest(NamedTuple):

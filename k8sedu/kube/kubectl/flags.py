@@ -95,7 +95,7 @@ def pairs(words: Iterable[str], problem: str) -> list[tuple[str, str]]:
     return [(name, value) for _, name, _, value in parts]
 
 
-Flags = Mapping[str, tuple[str, ...]]
+type Flags = Mapping[str, tuple[str, ...]]
 """Name → its values, in order. The pseudo-flag "--" holds the number of arguments before `--`."""
 
 

@@ -22,7 +22,7 @@ from k8sedu.kube.kubectl.setting import NO_QUANTITY
 from k8sedu.kube.kubectl.targets import get_named_object, targets
 from k8sedu.kube.kubelet.registry import short_name
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 SERVICES = {
     "clusterip": "ClusterIP",
     "nodeport": "NodePort",

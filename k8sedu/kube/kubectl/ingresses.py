@@ -10,7 +10,7 @@ from k8sedu.kube.api.errors import CommandError
 from k8sedu.kube.kubectl.call import Call
 from k8sedu.kube.kubectl.flags import pairs
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 RULE = re.compile(
     r"(?P<host>[^/=]*)(?P<path>/[^=]*)=(?P<service>[^:,=]+):(?P<port>[^,=]+)(?P<tls>,tls(=(?P<secret>[^,]*))?)?"
 )

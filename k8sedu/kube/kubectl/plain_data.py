@@ -16,7 +16,7 @@ from k8sedu.kube.kubectl.call import Call
 from k8sedu.kube.kubectl.flags import pairs
 from k8sedu.kube.validation.config_rules import key_problem
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 LETTERS = str.maketrans("013ae", "ghkmt")
 """Replacements that keep offensive words out of a hash."""
 REGISTRY = "https://index.docker.io/v1/"

@@ -16,7 +16,7 @@ from k8sedu.kube.kubectl.call import Call
 from k8sedu.kube.kubectl.flags import pairs
 from k8sedu.kube.validation.role_rules import RBAC
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 
 
 def role(call: Call, _: str) -> Document:

@@ -30,7 +30,7 @@ from k8sedu.kube.kubectl.problems import FailedError
 from k8sedu.kube.kubectl.roles import subjects_of
 from k8sedu.kube.kubectl.targets import targets_of
 
-Patch = dict[str, Any]
+type Patch = dict[str, Any]
 NO_QUANTITY = "Invalid argument syntax {}, expected <resource>=<value>"
 
 

@@ -28,7 +28,7 @@ evicted.
 """
 HARD_GRACE_S = 1
 
-AvailableResources = Mapping[str, Quantity]
+type AvailableResources = Mapping[str, Quantity]
 """Eviction signal → the available amount."""
 
 

@@ -23,7 +23,7 @@ from k8sedu.trace import Frozen
 MIN_GRACE_S = 2
 DRAINING_CAUSES = ("deleted", "evicted", "deadline")
 """The stops in which a container finishes its requests. A restart loses them."""
-FailedProbeKind = Literal["", "liveness", "startup"]
+type FailedProbeKind = Literal["", "liveness", "startup"]
 """The probe because of which a container is stopped; empty for any other reason."""
 
 

@@ -52,7 +52,7 @@ class PodReadings(NamedTuple):
     containers: Mapping[str, Reading]
 
 
-Pair = tuple[Reading, Reading]
+type Pair = tuple[Reading, Reading]
 """The last two readings, which give one average."""
 
 

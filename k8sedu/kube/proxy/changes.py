@@ -22,7 +22,7 @@ from k8sedu.kube.proxy.backends import SERVICE_NAME, Backend, backends_of
 from k8sedu.kube.proxy.ports import ServicePort, ServicePortName, service_ports
 from k8sedu.kube.proxy.settings import ProxySettings
 
-ServiceName = tuple[str, str]
+type ServiceName = tuple[str, str]
 """Namespace and name of a Service."""
 
 
@@ -244,7 +244,7 @@ def _service_name(service: ApiObject) -> ServiceName:
     return service.namespace or "default", service.name
 
 
-Backends = Mapping[ServicePortName, tuple[Backend, ...]]
+type Backends = Mapping[ServicePortName, tuple[Backend, ...]]
 
 
 def _find_stale_endpoints(before: Backends, after: Backends) -> Iterator[StaleEndpoint]:

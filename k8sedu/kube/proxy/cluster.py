@@ -56,7 +56,7 @@ from k8sedu.releases import KUBERNETES
 
 WORKLOADS = (Deployment, ReplicaSet, ReplicationController, StatefulSet, DaemonSet)
 SERVICE_CIDR = "10.96.0.0/12"
-Name = tuple[str, str]
+type Name = tuple[str, str]
 """Namespace and name of an object."""
 
 

@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.proxy.packet import Packet
 
-Flow = tuple[str, str, int, str, int]
+type Flow = tuple[str, str, int, str, int]
 """Protocol, source, source port, destination and destination port."""
 TIMEOUT_MS = {
     ("TCP", "ESTABLISHED"): 432_000_000,

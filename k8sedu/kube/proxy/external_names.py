@@ -20,7 +20,7 @@ from k8sedu.kube.apiserver.services.dns import ZONE, search, service_of
 from k8sedu.kube.apiserver.services.resolver import is_forwarded
 from k8sedu.language import Words
 
-Name = tuple[str, str]
+type Name = tuple[str, str]
 """Namespace and name of a Service."""
 BUILT_IN_SERVICES: Mapping[Name, tuple[int, Words]] = {
     ("default", "kubernetes"): (1, Words("the API server", " API 服务器")),

@@ -73,7 +73,7 @@ from k8sedu.kube.rest.parsing import document_of, duplicates_in, json_of, progra
 from k8sedu.kube.rest.routes import NoPageError, find_required_permission, place_of, verb_of
 from k8sedu.kube.rest.sessions import KEYWORD_BY_CONTENT_TYPE
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 TEXT = "text/plain; charset=utf-8"
 METHODS = frozenset(("GET", "POST", "PUT", "PATCH", "DELETE"))
 """The HTTP methods of a resource. HEAD is missing: a client has to request the whole object."""

@@ -18,7 +18,7 @@ from k8sedu.kube.apiserver.watching import WatchEvent
 from k8sedu.kube.rest.messages import Request, encode_json_body
 from k8sedu.kube.validation.custom_resources import apply_schema_defaults
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 FORMS = frozenset(("Table", "PartialObjectMetadata", "PartialObjectMetadataList"))
 
 

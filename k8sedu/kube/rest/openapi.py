@@ -25,7 +25,7 @@ from k8sedu.kube.rest.explained import describe_api_field
 from k8sedu.kube.rest.protobuf import messages
 from k8sedu.releases import KUBERNETES_BUILD
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 REQUIRED: Mapping[str, str] = {
     "DeploymentSpec": "selector template",
     "ReplicaSetSpec": "selector",

@@ -24,7 +24,7 @@ from k8sedu.kube.sim.worker import BURST, Worker, WorkerContext, frame_of
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
 
-ControllerFactory = Callable[[ApiServer, EventRecorder], Controller]
+type ControllerFactory = Callable[[ApiServer, EventRecorder], Controller]
 
 
 def _awaited_kinds(name: str) -> tuple[type[ApiObject], ...]:

@@ -23,7 +23,7 @@ MAX_REPLICAS = 6
 NAME = "web"
 RUNNING = {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}
 
-State = Literal["pending", "bound", "running", "ending"]
+type State = Literal["pending", "bound", "running", "ending"]
 
 
 class ReconciliationError(K8sEduError, ValueError):

@@ -23,7 +23,7 @@ from k8sedu.kube.controllers.runtime.informers import Informer
 from k8sedu.kube.scheduler.statuses import SUCCESS, Code, Status
 from k8sedu.kube.sim.connection import Connection
 
-Reserved = Iterable[tuple[PersistentVolumeClaim, PersistentVolume | None]]
+type Reserved = Iterable[tuple[PersistentVolumeClaim, PersistentVolume | None]]
 """Claims, each with its reserved volume, or None if a new one must be provisioned."""
 PLUGIN = "VolumeBinding"
 POLL_INTERVAL_US = 1_000_000

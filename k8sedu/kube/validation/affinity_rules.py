@@ -23,7 +23,7 @@ from k8sedu.kube.api.objects.affinity import (
 )
 from k8sedu.kube.api.objects.meta import LabelSelectorRequirement
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"

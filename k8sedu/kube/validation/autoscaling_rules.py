@@ -18,7 +18,7 @@ from k8sedu.kube.api.objects.autoscaling import (
 )
 from k8sedu.kube.api.objects.meta import ApiObject
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 LONGEST_WINDOW_S = 3_600
 LONGEST_PERIOD_S = 1_800
 

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from k8sedu.kube.api.errors import Problem, invalid, required, unsupported
 from k8sedu.kube.api.objects.meta import ApiObject
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 USAGES = (
     "any", "cert sign", "client auth", "code signing", "content commitment", "crl sign",
     "data encipherment", "decipher only", "digital signature", "email protection", "encipher only",

@@ -15,7 +15,7 @@ from typing import Any, cast
 from k8sedu.kube.api.errors import Problem, forbidden, invalid, required
 from k8sedu.kube.api.objects import ApiObject, ConfigMap, Secret
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 KEYS = {
     "kubernetes.io/tls": ("tls.crt", "tls.key"),
     "kubernetes.io/basic-auth": ("username", "password"),

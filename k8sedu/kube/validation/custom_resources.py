@@ -20,7 +20,7 @@ from k8sedu.kube.api.schema.table import fields
 from k8sedu.kube.api.times import to_text
 from k8sedu.kube.validation.patterns import rejects
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 TYPES: Mapping[str, tuple[type, ...]] = {
     "string": (str,),
     "integer": (int,),

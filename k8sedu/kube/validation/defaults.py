@@ -59,7 +59,7 @@ from k8sedu.kube.validation.pod_defaults import (
 )
 from k8sedu.kube.validation.role_rules import RBAC
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 
 FIRST_STATUS: dict[str, Document] = {
     "Namespace": {"phase": "Active"},

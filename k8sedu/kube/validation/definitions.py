@@ -20,7 +20,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.validation.custom_resources import IMPLICIT_FIELDS, TYPES, problems
 from k8sedu.kube.validation.patterns import PatternError, compile_go_pattern
 
-Document = Mapping[str, Any]
+type Document = Mapping[str, Any]
 SIMPLE_PATH = "must be a simple json path starting with ."
 COLUMN_TYPES = ("boolean", "date", "integer", "number", "string")
 APPROVAL = "api-approved.kubernetes.io"

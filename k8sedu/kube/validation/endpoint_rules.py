@@ -17,7 +17,7 @@ from k8sedu.kube.api.errors import Problem, invalid, required
 from k8sedu.kube.api.objects import ApiObject
 from k8sedu.kube.api.objects.service import Endpoint, Endpoints, EndpointSlice
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 MAX_SLICE_ENDPOINTS = 1000
 MAX_ENDPOINT_ADDRESSES = 100
 MAX_SLICE_PORTS = 20_000

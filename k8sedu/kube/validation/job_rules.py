@@ -17,7 +17,7 @@ from k8sedu.kube.validation.cron_schedule import ScheduleError, parse
 from k8sedu.kube.validation.pod_rules import not_negative, pod_template_problems
 from k8sedu.kube.validation.template_rules import selected_problems
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 JOB_RESTART_POLICIES = ("OnFailure", "Never")
 """The allowed restart policies of a Job's Pods."""
 IMMUTABLE_JOB_FIELDS = (

@@ -24,7 +24,7 @@ from k8sedu.kube.api.objects.service import (
 from k8sedu.kube.validation.affinity_rules import selector_problems
 from k8sedu.kube.validation.endpoint_rules import CIDR, network_of
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 
 CLASS_ANNOTATION = "kubernetes.io/ingress.class"
 PATH_TYPES = ("Exact", "ImplementationSpecific", "Prefix")

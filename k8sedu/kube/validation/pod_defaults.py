@@ -12,7 +12,7 @@ from k8sedu.kube.api.fields import Value, defaults_of
 from k8sedu.kube.api.objects.pod import Container, ContainerPort, Grpc, HttpGet, PodSpec, Probe
 from k8sedu.kube.api.pod_resources import container_requests, is_pod_level
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 
 
 def ensure_mapping(document: Document, name: str) -> Document:

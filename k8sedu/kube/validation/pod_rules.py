@@ -27,7 +27,7 @@ from k8sedu.kube.validation.resource_rules import container_problems
 from k8sedu.kube.validation.security_rules import context_problems
 from k8sedu.kube.validation.volume_rules import mount_problems, variable_problems, volume_problems
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 DELETION_COST = "controller.kubernetes.io/pod-deletion-cost"
 WHOLE_NUMBER = re.compile("0|[1-9][0-9]{0,9}|-[0-9]{1,20}")
 """An integer such as `0`, `42` or `-7`. A positive one has no plus sign and no leading zero."""

@@ -15,7 +15,7 @@ from k8sedu.kube.api.objects import Container
 from k8sedu.kube.api.objects.pod import Probe
 from k8sedu.kube.api.pod_resources import is_sidecar
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 HANDLERS = ("exec", "httpGet", "tcpSocket", "grpc", "sleep")
 NUMBERS = (
     "initialDelaySeconds",

@@ -19,7 +19,7 @@ from k8sedu.kube.api.objects.limits import LimitRangeItem, ScopeSelector
 from k8sedu.kube.api.objects.pod import ResourceRequirements
 from k8sedu.kube.api.quantity import NANO, Quantity
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 
 OVERCOMMITTED = ("cpu", "memory", "ephemeral-storage")
 """Resources whose request may be lower than the limit."""

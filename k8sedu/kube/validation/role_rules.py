@@ -13,7 +13,7 @@ from k8sedu.kube.api import names
 from k8sedu.kube.api.errors import Problem, invalid, required, unsupported
 from k8sedu.kube.api.objects.meta import ApiObject
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 RBAC = "rbac.authorization.k8s.io"
 SUBJECTS = ("ServiceAccount", "User", "Group")
 

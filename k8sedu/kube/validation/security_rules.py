@@ -11,7 +11,7 @@ from typing import Any
 from k8sedu.kube.api.errors import Problem, invalid, required, unsupported
 from k8sedu.kube.validation.volume_rules import relative_path_problems
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 PROFILES = {"seccompProfile": "seccomp", "appArmorProfile": "AppArmor"}
 PROFILE_TYPES = ("Localhost", "RuntimeDefault", "Unconfined")
 CHOICES = {

@@ -13,7 +13,7 @@ from k8sedu.kube.api.objects import ApiObject, Service, ServiceSpec
 from k8sedu.kube.validation.endpoint_rules import CIDR, ip_problems, network_of
 from k8sedu.kube.validation.pod_rules import labels_problems
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 DAY_S = 86_400
 DISTRIBUTIONS = ("PreferClose", "PreferSameZone", "PreferSameNode")
 

@@ -15,7 +15,7 @@ from k8sedu.kube.api.objects import LabelSelector, PodTemplateSpec
 from k8sedu.kube.validation.affinity_rules import selector_problems
 from k8sedu.kube.validation.pod_rules import pod_template_problems
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 
 
 def template_problems(

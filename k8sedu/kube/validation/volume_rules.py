@@ -25,7 +25,7 @@ from k8sedu.kube.api.errors import (
 from k8sedu.kube.api.objects import Container, PodSpec
 from k8sedu.kube.validation.config_rules import key_problem
 
-Problems = Iterator[Problem]
+type Problems = Iterator[Problem]
 NEEDED = {
     "configMap": ("name",),
     "csi": ("driver",),

@@ -22,7 +22,7 @@ from k8sedu.trace import Frozen
 
 NAMES = ("p1", "p2", "p3")
 SENDERS = {"Q1": "p1", "Q2": "p1", "A1": "p2"}
-Vector = tuple[int, ...]
+type Vector = tuple[int, ...]
 
 
 class Process(Node):

@@ -19,7 +19,7 @@ from k8sedu.protocol.wording import Caption
 NAMES = ("r1", "r2")
 LIKES = 2
 """The number of increments at each replica."""
-Counts = tuple[int, ...]
+type Counts = tuple[int, ...]
 
 
 class Replica(Node):

@@ -16,7 +16,7 @@ from k8sedu.protocol.rules import World, in_chinese
 from k8sedu.protocol.system import System, make_node_names
 from k8sedu.protocol.wording import Caption
 
-Stamp = tuple[int, str]
+type Stamp = tuple[int, str]
 
 
 class Process(Node):

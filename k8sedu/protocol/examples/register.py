@@ -15,7 +15,7 @@ from k8sedu.protocol.system import System, check_count, make_node_names
 from k8sedu.protocol.wording import Caption
 from k8sedu.trace.linearizability import Operation, is_linearizable
 
-Version = tuple[int, str]
+type Version = tuple[int, str]
 """The number of a write, and its value."""
 OLD = (0, "old")
 NEW = (1, "new")

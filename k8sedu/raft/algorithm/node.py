@@ -388,7 +388,7 @@ def _receive_transfer_request(node: State, message: Message) -> None:
     transfer.transfer_leadership(node, message.context)
 
 
-Handlers = dict[str, Callable[[State, Message], None]]
+type Handlers = dict[str, Callable[[State, Message], None]]
 
 _IN_ANY_ROLE: Handlers = {
     "request_vote": election.receive_vote_request,

@@ -14,8 +14,8 @@ from itertools import combinations
 from k8sedu.raft.drivers.schedule import Action
 from k8sedu.sim.shrinking import shrink_by_chunks, shrink_by_pairs
 
-Schedule = tuple[Action, ...]
-Attempt = Callable[[Sequence[Action]], "Schedule | None"]
+type Schedule = tuple[Action, ...]
+type Attempt = Callable[[Sequence[Action]], Schedule | None]
 """A function that plays a schedule in a new group, and returns the actions up to the violation, or
 None if no invariant was violated.
 """

@@ -14,7 +14,7 @@ from k8sedu.trace.script import Outcome
 if TYPE_CHECKING:
     from k8sedu.raft.sim.server import Server
 
-type Judge = "Callable[[Server, str], Outcome | None]"
+type Judge = Callable[[Server, str], Outcome | None]
 """Gets a server and the kind of its event."""
 DECIDING_EVENTS = frozenset({"commit", "become_leader", "transfer_abandoned"})
 

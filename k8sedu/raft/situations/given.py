@@ -24,7 +24,7 @@ from k8sedu.raft.algorithm.quorum import majority
 from k8sedu.raft.algorithm.rules import ALL_RULES, RULES, Rules
 from k8sedu.sim.scenario import SimulationError
 
-Terms = tuple[int, ...]
+type Terms = tuple[int, ...]
 """A log as the terms of its entries. An entry is identified by the log that ends with it."""
 
 

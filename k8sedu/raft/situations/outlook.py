@@ -28,7 +28,7 @@ from k8sedu.raft.situations.given import (
     recency,
 )
 
-Status = Literal["committed", "safe", "open", "doomed"]
+type Status = Literal["committed", "safe", "open", "doomed"]
 
 STATUS_WORDS: dict[Status, Words] = {
     "committed": Words("committed", "已提交"),

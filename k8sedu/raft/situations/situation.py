@@ -22,7 +22,7 @@ from k8sedu.raft.situations.outlook import STATUS_WORDS, Ballot, Fate
 from k8sedu.raft.situations.sheet import SheetError
 from k8sedu.sim.grammar import RESERVED
 
-Logs = str | Mapping[str, str | Sequence[int]]
+type Logs = str | Mapping[str, str | Sequence[int]]
 """The text of a sheet, or each server's name with its line or the terms of its entries."""
 
 

@@ -341,7 +341,7 @@ class RuleCaptions(NamedTuple):
     short: Words
 
 
-Facts = dict[str, object]
+type Facts = dict[str, object]
 """Name of a placeholder in a caption → the value to insert."""
 
 

@@ -34,7 +34,7 @@ class AppendRequest(NamedTuple):
     leader_commit: int
 
 
-Request = VoteRequest | AppendRequest
+type Request = VoteRequest | AppendRequest
 NAMES = {VoteRequest: "on_request_vote", AppendRequest: "on_append_entries"}
 """Request → the name of the function that answers it."""
 
@@ -67,7 +67,7 @@ class State(NamedTuple):
     commit_index: int
 
 
-Situation = tuple[State, Request]
+type Situation = tuple[State, Request]
 """The arguments of one call."""
 
 

@@ -33,7 +33,7 @@ from k8sedu.raft.written.server import (
     VoteRequest,
 )
 
-Terms = tuple[int, ...]
+type Terms = tuple[int, ...]
 """A log, as the terms of its entries."""
 
 SEED = 1

@@ -56,7 +56,7 @@ class Frame(NamedTuple):
 
 type Redraw = Callable[[Staging, int], Frame]
 """Draws the step with a number again, for a walkthrough."""
-type Arrange = "Callable[[frozenset[str], frozenset[str]], Document]"
+type Arrange = Callable[[frozenset[str], frozenset[str]], Document]
 """Lays a film out again, given its visible parts, and those of them that a user has named."""
 
 

@@ -30,7 +30,7 @@ NAME = 34.0
 MAX_LECTURE_STEPS = 10
 """Approximate maximum number of steps of a film in a lecture, where each step needs a click."""
 
-Place = tuple[float, float]
+type Place = tuple[float, float]
 """The center of a part, as x and y coordinates."""
 
 

@@ -31,7 +31,7 @@ HEAD = 38.0
 """The length of an arrowhead."""
 TOP = 84.0
 """The upper edge of the first row, below the name of the machine."""
-State = Literal["idle", "passed", "fits"]
+type State = Literal["idle", "passed", "fits"]
 """Whether the packet has not reached a rule yet, has passed it without a match, or matches it."""
 _LINE_PITCH = 36
 _SHIFT_PER_LINE = 17

@@ -44,7 +44,7 @@ HAN = re.compile("[\u2e80-\u9fff\uff00-\uffef]")
 """Matches a Chinese character or full-width punctuation."""
 _MAX_LIST_LEVEL = 8
 
-Link = Callable[[str], str]
+type Link = Callable[[str], str]
 """Returns the id by which a slide refers to an address."""
 
 

@@ -13,7 +13,7 @@ from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.shapes import Circle, Group, Label, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 
-Point = tuple[float, float]
+type Point = tuple[float, float]
 BEND = 12.0
 """The radius of a thread's corners."""
 

@@ -18,7 +18,7 @@ from k8sedu.swarm.mode.store import Change, Node, Removed, Store
 from k8sedu.swarm.mode.task import Task
 
 HISTORY_MAX = 5
-Place = tuple[int, str]
+type Place = tuple[int, str]
 """(slot, "") for a task of a replicated service, and (0, node) for one of a global service."""
 
 

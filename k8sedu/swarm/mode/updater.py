@@ -25,7 +25,7 @@ from k8sedu.swarm.mode.service import Service, Update
 from k8sedu.swarm.mode.store import Change, Store
 from k8sedu.swarm.mode.task import STATES, Task
 
-Place = tuple[int, str]
+type Place = tuple[int, str]
 """(slot, "") for a task of a replicated service, and (0, node) for one of a global service."""
 
 ROLLED_BACK = "update rolled back due to failure or early termination of task {task}"

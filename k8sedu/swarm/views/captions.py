@@ -10,7 +10,7 @@ from k8sedu.text.templates import translate_by_template
 from k8sedu.trace import Frozen, Step
 from k8sedu.workload.views.captions import caption as common
 
-Say = Callable[[Frozen, str], Words]
+type Say = Callable[[Frozen, str], Words]
 
 
 def caption(step: Step) -> Words:

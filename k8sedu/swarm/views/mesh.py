@@ -40,7 +40,7 @@ FONT_SIZE = 13.0
 STEP_US = 1_000_000
 MAX_NODES = 7
 
-Point = tuple[float, float]
+type Point = tuple[float, float]
 
 
 def mesh_film(

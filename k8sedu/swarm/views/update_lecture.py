@@ -33,7 +33,7 @@ ROLES = VERSION_COLORS
 MAX_SLOTS = 10
 TOP = 100.0
 BOX_HEIGHT = 240.0
-Slot = tuple[int, str]
+type Slot = tuple[int, str]
 STATUS = {
     "updating": Words("**The update begins,** slot by slot.", "**更新开始，**一个槽位接一个。"),
     "paused": Words(

@@ -60,7 +60,7 @@ PRIORITY = {"guaranteed": 200, "ls": 200, "burstable": 150, "be": 100}
 """Quality of service → priority, an assumption of this course: latency-sensitive Pods come first.
 """
 
-Row = Mapping[str, str]
+type Row = Mapping[str, str]
 
 
 def parse(

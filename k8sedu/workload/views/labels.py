@@ -6,7 +6,7 @@ from matplotlib.axes import Axes
 
 from k8sedu.stage.scenes.theme import Theme, colour
 
-Ends = Mapping[str, tuple[float, float, str]]
+type Ends = Mapping[str, tuple[float, float, str]]
 """Maps each name to the end of its line (x and y in the units of the chart) and to the line's color
 role.
 """

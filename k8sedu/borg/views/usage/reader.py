@@ -47,7 +47,7 @@ LABEL_WIDTH = 104
 TIME = attrgetter("time_us")
 INDEX = attrgetter("index")
 
-Loads = Mapping[str, LoadFrame]
+type Loads = Mapping[str, LoadFrame]
 
 
 class UsageReader:

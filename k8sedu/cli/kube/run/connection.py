@@ -37,7 +37,7 @@ from k8sedu.kube.controllers.runtime.workqueue import TokenBucket
 from k8sedu.kube.sim.connection import UnavailableError
 from k8sedu.text.control_characters import one_line
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 REQUEST_TIMEOUTS_S = (5, 60)
 """Maximum number of seconds to wait for a connection, and then for the response."""
 RETRIES = 10

@@ -26,7 +26,7 @@ from k8sedu.kube.controllers.runtime.workqueue import Backoff, WorkQueue
 from k8sedu.kube.sim.custom.calls import failure_of, to_requeue_delay_ms
 from k8sedu.text.control_characters import one_line
 
-Say = Callable[[str], None]
+type Say = Callable[[str], None]
 MAX_RETRY_DELAY_MS = 60_000
 """Maximum delay before the next attempt. It is short, because a person at a terminal is waiting."""
 SUSPICIOUS_WRITE_STREAK = 20

@@ -66,7 +66,7 @@ WITH_KEY_NAMES = MEASURES["slide"]._replace(pitch=15, rows=(6, 4, 3))
 """The measures of a walkthrough's slide."""
 _TIME = attrgetter("time_us")
 
-Handles = Callable[[Window, Moment], Handle | None]
+type Handles = Callable[[Window, Moment], Handle | None]
 """A function that returns the handle with which the reader of a lab moves a fault."""
 
 

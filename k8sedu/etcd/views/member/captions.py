@@ -15,7 +15,7 @@ from k8sedu.etcd.views.txn.rows import compare_text
 from k8sedu.language import Words, join_with_and, plural, say, sentences
 from k8sedu.trace import Frozen, Step
 
-CaptionWriter = Callable[[str, Frozen], Words]
+type CaptionWriter = Callable[[str, Frozen], Words]
 
 
 def sentence(steps: Sequence[Step]) -> Words | None:

@@ -31,7 +31,7 @@ ENDINGS = {
     "revoked": Words("revoked", "已撤销"),
     "lost": Words("lost", "已丢失"),
 }
-Clause = tuple[str | Words, ...]
+type Clause = tuple[str | Words, ...]
 """The words of a part of a request that begins a new line."""
 
 

@@ -10,7 +10,7 @@ REVISIONS_LENGTH = 13
 LAST_TWO_LENGTH = 10
 TOO_MANY_REVISIONS = 5
 COMPARED_WIDTHS = (150, 90, 60)
-Lives = tuple[tuple[str, ...], ...]
+type Lives = tuple[tuple[str, ...], ...]
 """The generations of a key, each with its revisions. A tombstone ends in "t"."""
 
 

@@ -42,7 +42,7 @@ MAX_MISSES = 4
 """The choice of slots ends once more than this many did not fit."""
 LAST_SUB = 2**62
 """A sub-revision that sorts after every change of a transaction."""
-Rows = tuple[tuple[float, float], ...]
+type Rows = tuple[tuple[float, float], ...]
 """The top and the height of each row of a tree."""
 
 

@@ -19,7 +19,7 @@ NO_KEY = Words("no such key", "没有这个键")
 NO_KEY_SO_ZERO = Words("no such key, so 0", "没有这个键，算作 0")
 """The labels for a key that does not exist, whose revisions count as 0."""
 
-Branch = Literal["then", "otherwise"]
+type Branch = Literal["then", "otherwise"]
 LABELS: dict[Branch, Literal["then", "else"]] = {"then": "then", "otherwise": "else"}
 
 

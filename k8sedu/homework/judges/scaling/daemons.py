@@ -56,7 +56,7 @@ spec:
       - name: {app}
         image: fluentd:1
 """
-NodeScene = Mapping[str, Any]
+type NodeScene = Mapping[str, Any]
 """A node: its name, its labels, and its taints (key → effect)."""
 
 

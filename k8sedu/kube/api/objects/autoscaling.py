@@ -66,7 +66,7 @@ class MetricSource(Value):
     current: MetricValue = MetricValue()
 
 
-SourceType = Literal["", "Resource", "ContainerResource", "Pods", "Object", "External"]
+type SourceType = Literal["", "Resource", "ContainerResource", "Pods", "Object", "External"]
 
 
 class Metric(Value):

@@ -17,7 +17,7 @@ from typing import Any
 
 from k8sedu.kube.api.schema.go_types import MAPS, list_struct_fields
 
-Document = Mapping[str, Any]
+type Document = Mapping[str, Any]
 WITH_TAGS = frozenset(("v1.ObjectMeta", "v1.LabelSelector"))
 """Published types that the internal types reuse, so their fields are printed under the published
 names.

@@ -15,7 +15,7 @@ from k8sedu.kube.api.pod_resources import container_limits, container_requests, 
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.apiserver.lookup import Lookup
 
-Amounts = Mapping[str, Quantity]
+type Amounts = Mapping[str, Quantity]
 ANNOTATION = "kubernetes.io/limit-ranger"
 PARTS = (("containers", "container"), ("init_containers", "init container"))
 

@@ -23,7 +23,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.apiserver.lookup import Lookup
 
-Spec = Mapping[str, Any]
+type Spec = Mapping[str, Any]
 LABEL = "pod-security.kubernetes.io/"
 LEVELS = ("privileged", "baseline", "restricted")
 CAPABILITIES = frozenset(
@@ -77,7 +77,7 @@ VOLUMES = frozenset(
 """The volume types that `restricted` allows."""
 SELINUX_TYPES = ("", "container_t", "container_init_t", "container_kvm_t", "container_engine_t")
 SECCOMP = ("RuntimeDefault", "Localhost")
-Detail = Callable[[Spec], str]
+type Detail = Callable[[Spec], str]
 """Returns what is wrong with the spec of a Pod, or ""."""
 
 

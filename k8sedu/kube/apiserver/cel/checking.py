@@ -18,7 +18,7 @@ from k8sedu.kube.apiserver.cel.syntax import TYPE_NAMES, Node, compile_error, co
 from k8sedu.kube.apiserver.cel.values import BOOL, DYN, INT, CelError, Type, UnsupportedError
 from k8sedu.kube.validation import patterns
 
-Scope = Mapping[str, Type]
+type Scope = Mapping[str, Type]
 NEVER_NULL = {"bool", "int", "double", "string", "bytes", "list", "map"}
 LEFT_OUT = {"authorizer", "uint", "jsonpatch"}
 """Names that a real server knows, but this one does not."""

@@ -17,7 +17,7 @@ from k8sedu.kube.apiserver.cel.extensions import kind_of, overloads
 from k8sedu.kube.apiserver.cel.syntax import TYPE_NAMES, Node, compiled
 from k8sedu.kube.apiserver.cel.values import NO_OVERLOAD, CelError, Maybe, Type, UnsupportedError
 
-Scope = Mapping[str, Any]
+type Scope = Mapping[str, Any]
 TYPES = {word: Type(name) for word, name in TYPE_NAMES.items()}
 
 

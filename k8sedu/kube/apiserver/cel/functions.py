@@ -23,7 +23,7 @@ from k8sedu import limits
 from k8sedu.kube.apiserver.cel.values import CelError, Maybe, UnsupportedError, duration, timestamp
 from k8sedu.kube.validation import patterns
 
-Overloads = dict[str, Callable[..., Any]]
+type Overloads = dict[str, Callable[..., Any]]
 ORDERED = ("int", "double", "bool", "string", "bytes", "duration", "timestamp")
 COMPARISONS = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 BOOLEANS = {

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 
-Schema = Mapping[str, Any]
+type Schema = Mapping[str, Any]
 MISSING = 'CEL expressions need the package "cel-python"; `k8sedu doctor` says how to install it'
 NO_OVERLOAD = "no such overload"
 RESERVED = re.compile(

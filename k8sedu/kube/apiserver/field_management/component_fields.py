@@ -25,7 +25,7 @@ from k8sedu.kube.apiserver.field_management.field_sets import (
 )
 from k8sedu.kube.apiserver.handling.versions import to_requested_version
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 MANAGER = "kube-controller-manager"
 COMPONENTS = frozenset((MANAGER, "kubelet"))
 WRITERS = {"Pod": "kubelet"} | dict.fromkeys(

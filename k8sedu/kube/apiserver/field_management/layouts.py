@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 from k8sedu.kube.api.errors import BadRequestError
 from k8sedu.kube.api.schema.table import fields, kinds
 
-Schema = Mapping[str, Any]
+type Schema = Mapping[str, Any]
 ITEM_KEYS: Mapping[str, tuple[str, ...]] = {
     "ContainerPort": ("containerPort", "protocol"),
     "HostAlias": ("ip",),
@@ -152,7 +152,7 @@ class Custom(NamedTuple):
         return (declared.get(key) or {}).get("default", "")
 
 
-Layout = BuiltIn | Custom
+type Layout = BuiltIn | Custom
 
 
 def layout_of(document: Mapping[str, Any], schema: Schema | None = None) -> Layout:

@@ -40,7 +40,7 @@ from k8sedu.kube.validation.order import sort_problems
 from k8sedu.kube.validation.validation import problems_of
 from k8sedu.text.json_input import describe_nesting_limit, is_too_deep
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 MAX_STORED_BYTES = 1_572_864
 """The size of the largest request that etcd accepts by default."""
 BYTES = {"ConfigMap": "binaryData", "Secret": "data"}

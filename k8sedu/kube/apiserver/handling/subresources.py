@@ -24,7 +24,7 @@ from k8sedu.kube.apiserver.handling.decoding import UnsupportedMediaTypeError
 from k8sedu.kube.apiserver.handling.writes import Write
 from k8sedu.kube.apiserver.scale import build_scale
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 CREATED = {"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success", "code": 201}
 MIN_TOKEN_LIFETIME_S = 600
 """Minimum lifetime of a token that a client may request, in seconds."""

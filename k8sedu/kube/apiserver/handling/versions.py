@@ -15,7 +15,7 @@ from typing import Any
 
 from k8sedu.kube.api.go_form import as_written
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 CPU = "cpu"
 AUTOSCALING_ANNOTATION_PREFIX = "autoscaling.alpha.kubernetes.io/"
 """The prefix of annotations for fields that the older version does not have."""

@@ -6,7 +6,7 @@ from k8sedu.kube.api.kinds import KINDS
 from k8sedu.kube.apiserver.handling.requests import Place
 from k8sedu.kube.apiserver.resources import Resource
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 
 
 def has_model(resource: Resource) -> bool:

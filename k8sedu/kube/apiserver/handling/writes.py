@@ -80,7 +80,7 @@ from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.definitions import definition_problems
 from k8sedu.kube.validation.pod_warnings import warnings_of
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 PATCH_TYPES = {
     "application/json-patch+json": "json",
     "application/merge-patch+json": "merge",

@@ -21,7 +21,7 @@ from k8sedu.kube.apiserver.printing.field_columns import (
 from k8sedu.kube.apiserver.printing.pod_cells import pod_cells
 from k8sedu.kube.apiserver.printing.pod_specs import spec_of
 
-Cell = Callable[[Any, int], object]
+type Cell = Callable[[Any, int], object]
 """Returns the value of a cell from an object and the current time."""
 
 

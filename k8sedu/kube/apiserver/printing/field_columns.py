@@ -12,7 +12,7 @@ from typing import Any
 from k8sedu.kube.api.times import age
 from k8sedu.kube.apiserver.printing.cells import NONE, UNSET, abbreviate_list
 
-Fields = Mapping[str, Any]
+type Fields = Mapping[str, Any]
 HEALTHY = "Healthy"
 
 
@@ -79,7 +79,7 @@ def _format_health(component: Fields) -> str:
     return {"True": HEALTHY, "": "Unknown"}.get(read_status(component), "Unhealthy")
 
 
-Cells = Mapping[str, Any]
+type Cells = Mapping[str, Any]
 """Title → a function that returns the cell from the fields of an object."""
 WEBHOOKS: Cells = {"WEBHOOKS": lambda document: len(document.get("webhooks") or ())}
 FIELD_COLUMNS: Mapping[str, Cells] = {

@@ -25,7 +25,7 @@ from k8sedu.kube.apiserver.services.bands import (
     TakenError,
 )
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 HEADLESS = "None"
 """The `clusterIP` of a headless Service, which gets no address."""
 NODE_PORT_TYPES = {"NodePort", "LoadBalancer"}

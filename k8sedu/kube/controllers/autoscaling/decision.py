@@ -26,7 +26,7 @@ from k8sedu.kube.controllers.autoscaling.behavior import (
 from k8sedu.kube.controllers.autoscaling.metrics import MetricsRecommendation
 from k8sedu.kube.controllers.autoscaling.replicas import Tolerance
 
-Conditions = tuple[Condition, ...]
+type Conditions = tuple[Condition, ...]
 ABLE = "AbleToScale"
 ACTIVE = "ScalingActive"
 LIMITED = "ScalingLimited"

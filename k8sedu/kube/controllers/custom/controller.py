@@ -30,7 +30,7 @@ from k8sedu.kube.validation.custom_resources import DEFINITION
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.text.decoding import TextInputError
 
-Reconcile = Callable[[dict[str, Any], Any], float | None]
+type Reconcile = Callable[[dict[str, Any], Any], float | None]
 """A function of an object and the API. It may return the seconds until the next call."""
 ARGUMENTS = "reconcile(object, api)"
 

@@ -33,7 +33,7 @@ real recorder remembers 4,096.
 COMBINED = "(combined from similar events): "
 
 
-Similar = tuple[str, str, str]
+type Similar = tuple[str, str, str]
 """Object, type and reason. Events with the same three values differ only in their message."""
 
 

@@ -24,8 +24,8 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.apiserver.watching import Watch, WatchEvent
 
-IndexFunction = Callable[[Any], Iterable[str]]
-SortFunction = Callable[[Any], Hashable]
+type IndexFunction = Callable[[Any], Iterable[str]]
+type SortFunction = Callable[[Any], Hashable]
 """Returns the category in which an object is counted."""
 PAGE = 500
 

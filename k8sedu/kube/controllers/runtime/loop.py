@@ -19,7 +19,7 @@ from k8sedu.kube.controllers.runtime.decisions import SyncDecision
 from k8sedu.kube.controllers.runtime.informers import Informer
 from k8sedu.kube.controllers.runtime.workqueue import WorkQueue
 
-Sync = Callable[[str, int], Iterator[str]]
+type Sync = Callable[[str, int], Iterator[str]]
 """A function that reconciles one key at the given time, and yields its actions."""
 
 

@@ -19,7 +19,7 @@ from k8sedu.kube.api.objects.pod import Pod, PodTemplateSpec
 from k8sedu.kube.api.objects.workloads import Deployment, ReplicaSet, ReplicaSetSpec
 from k8sedu.kube.validation.defaults import with_defaults
 
-Key = tuple[str, str, str]
+type Key = tuple[str, str, str]
 """The kind, namespace and name of an object."""
 HASH_LABEL = "pod-template-hash"
 FINISHED = ("Succeeded", "Failed")

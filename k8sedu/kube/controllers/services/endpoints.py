@@ -45,8 +45,8 @@ MAX_ENDPOINT_ADDRESSES = 1000
 MANAGED_BY = "endpoints.kubernetes.io/managed-by"
 MANAGER = "endpoint-controller"
 OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity"
-Document = dict[str, Any]
-Port = tuple[str, str, int, str]
+type Document = dict[str, Any]
+type Port = tuple[str, str, int, str]
 """The name, protocol, number and application protocol of a port."""
 
 

@@ -18,8 +18,8 @@ from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.service import Endpoint, EndpointPort, EndpointSlice
 
 MAX_ENDPOINTS_PER_SLICE = 100
-Identity = tuple[object, ...]
-PortsKey = tuple[object, ...]
+type Identity = tuple[object, ...]
+type PortsKey = tuple[object, ...]
 
 
 class Packing(NamedTuple):

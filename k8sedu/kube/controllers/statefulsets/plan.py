@@ -37,7 +37,7 @@ from k8sedu.kube.controllers.statefulsets.pods import (
     size_of,
 )
 
-Act = Literal["create", "claim", "repair", "own", "delete", "replace"]
+type Act = Literal["create", "claim", "repair", "own", "delete", "replace"]
 
 
 class Step(NamedTuple):

@@ -37,7 +37,7 @@ from k8sedu.kube.apiserver.admission_plugins.storage import set_default_storage_
 from k8sedu.kube.apiserver.lookup import Lookup, Objects
 from k8sedu.kube.controllers.storage.provisioners import REACH, provision_volume, reach_of
 
-Kind = type[ApiObject]
+type Kind = type[ApiObject]
 PORTWORX = "kubernetes.io/portworx-volume"
 EXTERNAL = (
     "Waiting for a volume to be created either by the external provisioner '{}' or manually by the"

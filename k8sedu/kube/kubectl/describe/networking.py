@@ -28,7 +28,7 @@ from k8sedu.kube.kubectl.describe.text import (
 )
 from k8sedu.kube.kubectl.describe.workloads import describe_identity
 
-EndpointLookup = Callable[[str, Mapping[str, Any]], str]
+type EndpointLookup = Callable[[str, Mapping[str, Any]], str]
 """Service and port → the addresses behind it, or the reason why there are none.
 """
 PORTS = ("Name", "Port", "Protocol")

@@ -11,7 +11,7 @@ from k8sedu.kube.api.objects.pod import Volume
 from k8sedu.kube.apiserver.printing.cells import NONE, UNSET
 from k8sedu.kube.kubectl.describe.text import Lines
 
-VolumeFields = Mapping[str, Any]
+type VolumeFields = Mapping[str, Any]
 """The fields of a volume in the manifest."""
 
 

@@ -11,7 +11,7 @@ from k8sedu.kube.api.objects.meta import LAST_APPLIED
 from k8sedu.kube.api.times import to_email_date
 from k8sedu.kube.apiserver.printing.cells import NONE, since
 
-Lines = Iterator[str]
+type Lines = Iterator[str]
 """Lines with tabs."""
 MAX_ANNOTATION_WIDTH = 140
 """Maximum length of an annotation that is shown on one line."""

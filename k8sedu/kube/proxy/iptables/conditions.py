@@ -19,7 +19,7 @@ from k8sedu.kube.proxy.iptables.unknown_matches import (
 )
 from k8sedu.kube.proxy.packet import NO_REASON, Packet, Reason, is_inside
 
-Matcher = Callable[[Module, Packet], bool]
+type Matcher = Callable[[Module, Packet], bool]
 
 
 @dataclass
@@ -63,7 +63,7 @@ class State:
         return self.unknown.is_behind(address, wanted)
 
 
-Test = Callable[[Packet, State], bool]
+type Test = Callable[[Packet, State], bool]
 
 
 class Condition(NamedTuple):

@@ -13,7 +13,7 @@ from k8sedu.kube.proxy.ipvs.ipsets import IpSet
 from k8sedu.kube.proxy.ipvs.servers import ServerKey
 from k8sedu.kube.proxy.settings import ProxySettings
 
-Tables = Mapping[str, Mapping[str, tuple[str, ...]]]
+type Tables = Mapping[str, Mapping[str, tuple[str, ...]]]
 """Table → chain → its rules."""
 
 CHAINS = {

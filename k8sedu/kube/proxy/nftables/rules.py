@@ -68,7 +68,7 @@ class Answer(NamedTuple):
     """The Service port in the comment of a map's element."""
 
 
-Run = Callable[[Packet, State], Answer]
+type Run = Callable[[Packet, State], Answer]
 
 
 class Statement(NamedTuple):

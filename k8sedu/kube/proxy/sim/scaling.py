@@ -28,7 +28,7 @@ from k8sedu.limits import ENDPOINTS, check_numbers
 from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.sim.seeds import stream
 
-Clock = Callable[[], float]
+type Clock = Callable[[], float]
 MEASURING = Words("Measuring", "正在测量")
 CASES = Words("cases", "种情况")
 SIZES = (10, 1_000, 10_000, 30_000)

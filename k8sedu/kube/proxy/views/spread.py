@@ -30,7 +30,7 @@ from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.trace import Trace
 
 ROLES = ("blue", "orange", "green", "purple", "sky", "vermillion")
-Walks = Iterable[Walk] | Mapping[str, Iterable[Walk]]
+type Walks = Iterable[Walk] | Mapping[str, Iterable[Walk]]
 _CHART_SIZE = (7.6, 3.8)
 _MAX_LABEL_WIDTH = 140
 _MAX_UNROTATED_LABELS = 5

@@ -52,7 +52,7 @@ from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.validation import problems_of, problems_of_update
 from k8sedu.language import Words
 
-Key = tuple[type[ApiObject], str, str]
+type Key = tuple[type[ApiObject], str, str]
 ADMISSION_KINDS = (
     Namespace,
     LimitRange,

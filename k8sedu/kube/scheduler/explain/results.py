@@ -11,7 +11,7 @@ from k8sedu.kube.api.objects.affinity import Taint
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.kube.scheduler.statuses import SUCCESS, Status
 
-PerNode = Mapping[str, Mapping[str, int]]
+type PerNode = Mapping[str, Mapping[str, int]]
 """Plugin → node → number."""
 
 

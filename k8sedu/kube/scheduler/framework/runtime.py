@@ -33,7 +33,7 @@ from k8sedu.kube.scheduler.state.pods import PodInfo, info_of
 from k8sedu.kube.scheduler.state.table import NodeTable, Rows
 from k8sedu.kube.scheduler.statuses import SUCCESS, Code, Ints, Rejection, Status
 
-Nominated = Mapping[str, Sequence[Pod]]
+type Nominated = Mapping[str, Sequence[Pod]]
 """Node → the Pods nominated to it that are at least as important as the Pod to schedule."""
 
 

@@ -32,7 +32,7 @@ from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.state.terms import Term
 from k8sedu.kube.scheduler.statuses import SKIP, SUCCESS, Code, Ints, Rejection, Status, Truth
 
-ByKey = dict[str, Ints]
+type ByKey = dict[str, Ints]
 """Topology key → a number per value of that label."""
 
 

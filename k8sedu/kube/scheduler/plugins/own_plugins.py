@@ -34,7 +34,7 @@ from k8sedu.kube.scheduler.statuses import (
 from k8sedu.language import plural
 from k8sedu.loading.suggestions import suggests_keywords
 
-Function = Callable[[PodInfo, Nodes], Any]
+type Function = Callable[[PodInfo, Nodes], Any]
 
 NORMALIZERS: dict[str, Callable[[Ints], Ints]] = {
     "scaled": scale_scores,

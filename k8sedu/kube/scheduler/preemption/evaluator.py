@@ -39,9 +39,9 @@ TERMINATING = "not eligible due to a terminating pod on the nominated node."
 NOT_HELPFUL = "Preemption is not helpful for scheduling"
 BY_SCHEDULER = "PreemptionByScheduler"
 
-Fits = Callable[[str], Status]
+type Fits = Callable[[str], Status]
 """Runs the filters on one node, with the Pods that the current trial has added or removed."""
-FitsAll = Callable[[Sequence[str]], Sequence[Status]]
+type FitsAll = Callable[[Sequence[str]], Sequence[Status]]
 """Runs the filters on several nodes, with the Pods that the current trial has added or removed."""
 
 

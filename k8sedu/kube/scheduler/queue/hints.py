@@ -25,8 +25,8 @@ from k8sedu.kube.api.pod_resources import pod_requests
 from k8sedu.kube.scheduler.queue import events as on
 from k8sedu.kube.scheduler.queue.events import ANYTHING, ClusterEvent
 
-Hint = Callable[[Pod, Any, Any], bool]
-Registered = Mapping[ClusterEvent, Hint]
+type Hint = Callable[[Pod, Any, Any], bool]
+type Registered = Mapping[ClusterEvent, Hint]
 """Event → a function that returns whether the event may help a Pod. It is called with the Pod, the
 old object (None if it was added) and the new object (None if it was deleted).
 """

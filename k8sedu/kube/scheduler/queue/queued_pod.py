@@ -9,7 +9,7 @@ from typing import Literal, NamedTuple
 
 from k8sedu.kube.api.objects.pod import Pod
 
-QueueName = Literal["active", "backoff", "unschedulable"]
+type QueueName = Literal["active", "backoff", "unschedulable"]
 
 
 class QueuedPod:

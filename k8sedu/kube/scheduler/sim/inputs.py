@@ -45,7 +45,7 @@ from k8sedu.workload.pod_templates import describe_pod, find_owner, key_of, name
 from k8sedu.workload.resources import Resources
 from k8sedu.workload.sim import parameters_of
 
-Document = dict[str, Any]
+type Document = dict[str, Any]
 ZONE = "topology.kubernetes.io/zone"
 GPU = "nvidia.com/gpu"
 RESOURCES = ("cpu", "memory", "ephemeral-storage", GPU)

@@ -30,7 +30,7 @@ SERVER_NAMES = {"scheduler": SCHEDULER, "API server": APISERVER}
 STRATEGIES = ("LeastAllocated", "MostAllocated")
 GRACE_PERIOD_RELEASE = 32
 """Since this release, the grace period for missing heartbeats is 50 s instead of 40 s."""
-Arrival = tuple[int, ApiObject]
+type Arrival = tuple[int, ApiObject]
 """(milliseconds, object): an object that is created during a run."""
 
 

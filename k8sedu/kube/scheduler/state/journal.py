@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from k8sedu.kube.api.objects.pod import Pod
     from k8sedu.kube.scheduler.state.pods import PodInfo
 
-Entry = tuple[str, tuple[Any, ...]]
+type Entry = tuple[str, tuple[Any, ...]]
 
 
 class Journal:

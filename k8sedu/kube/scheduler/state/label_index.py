@@ -12,7 +12,7 @@ from collections.abc import Hashable, Iterator, Mapping
 
 from k8sedu.kube.api.selectors import Selector
 
-Pair = tuple[str, str]
+type Pair = tuple[str, str]
 
 
 def anchors(selector: Selector) -> tuple[Pair, ...] | None:

@@ -18,7 +18,7 @@ from k8sedu.kube.scheduler.statuses import Truth
 
 MISSING = -1
 
-Codes = NDArray[np.int32]
+type Codes = NDArray[np.int32]
 
 
 class Labels:

@@ -25,7 +25,7 @@ from k8sedu.kube.scheduler.state.label_index import ByLabels, BySelector, anchor
 from k8sedu.kube.scheduler.state.pods import PodGroup, PodInfo
 from k8sedu.kube.scheduler.state.terms import NO_TERMS, Term, Terms
 
-Counts = NDArray[np.int32]
+type Counts = NDArray[np.int32]
 
 MAX_CACHED_GROUPS = 4096
 """Number of groups whose matching terms are cached."""

@@ -32,7 +32,7 @@ from k8sedu.kube.scheduler.statuses import Ints, SchedulerError, Truth
 from k8sedu.language import plural
 from k8sedu.releases import KUBERNETES
 
-Rows = NDArray[np.intp]
+type Rows = NDArray[np.intp]
 MAX_CACHED_ANSWERS = 4096
 """Number of answers about nodes that are cached until a node changes."""
 

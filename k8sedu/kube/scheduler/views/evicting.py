@@ -88,7 +88,7 @@ def preemption_film(
 
 preemption = player_of(preemption_film, "preemption")
 
-Step = tuple[PreemptionProgress, Words, Words, Role | Literal["routine"]]
+type Step = tuple[PreemptionProgress, Words, Words, Role | Literal["routine"]]
 """The progress of the preemption, with its title, its caption and its role in the short version."""
 
 

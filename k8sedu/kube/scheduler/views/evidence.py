@@ -28,7 +28,7 @@ from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say
 from k8sedu.workload.views.decision.board import Row, Task, Verdict, ZoneCount
 
 NOT_COUNTED = Words("not counted", "不计入")
-Explainer = Callable[[Node], Iterator[tuple[Words, ...]]]
+type Explainer = Callable[[Node], Iterator[tuple[Words, ...]]]
 """Yields the rules that a node breaks, each in full clauses and then in brief."""
 
 

@@ -36,7 +36,7 @@ ALREADY_COUNTED = Words(
 )
 
 
-Say = Callable[[Step], Statement]
+type Say = Callable[[Step], Statement]
 
 
 def shorten_pod_key(key: str) -> str:

@@ -16,7 +16,7 @@ from k8sedu.kube.scheduler.preemption.victims import NOT_YET_NS, priority_of
 from k8sedu.kube.scheduler.views.plugin_colors import short_name
 from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say
 
-Weighted = Mapping[str, Mapping[str, int]]
+type Weighted = Mapping[str, Mapping[str, int]]
 """Plugin → node → its weighted score."""
 OTHERS = Words("others", "其他插件")
 _MAX_PLUGIN_NAME_LENGTH = 20

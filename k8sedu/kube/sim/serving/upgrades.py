@@ -49,11 +49,11 @@ _STDIN_CHANNEL = b"\0"
 _CLOSE_STDIN = b"\xff\0"
 """Channel 255 signals the end of the channel whose number follows."""
 MISSING = 'kubectl exec needs the package "wsproto"; `k8sedu doctor` says how to install it'
-MakeTerminal = Callable[[Callable[[int, bytes], None], Callable[[float], bool]], Conversation]
+type MakeTerminal = Callable[[Callable[[int, bytes], None], Callable[[float], bool]], Conversation]
 """Takes a function that sends data on a channel, and one that waits for some seconds and returns
 whether the client has interrupted the command.
 """
-Forward = Callable[[int, bytes], tuple[bytes, str]]
+type Forward = Callable[[int, bytes], tuple[bytes, str]]
 """Takes a port and a request, and returns the response and an error."""
 
 

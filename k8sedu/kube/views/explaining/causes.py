@@ -13,7 +13,7 @@ from k8sedu.kube.views.cluster.names import object_of
 from k8sedu.kube.views.explaining.past import DELETIONS, MANAGER, SCHEDULER, Past, read_state
 from k8sedu.trace import Step
 
-Causes = Iterable[Step | None]
+type Causes = Iterable[Step | None]
 TAINT_SOURCES = {
     "unreachable": "ready",
     "not-ready": "ready",

@@ -18,7 +18,7 @@ from k8sedu.workload.views.placement_data import (
 if TYPE_CHECKING:
     from pandas import DataFrame
 
-type Table = "DataFrame"
+type Table = DataFrame
 
 
 def tabulate_placements(

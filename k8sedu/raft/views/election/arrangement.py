@@ -19,7 +19,7 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import Form
 from k8sedu.stage.scenes.text_metrics import BOLD
 
-Point = tuple[float, float]
+type Point = tuple[float, float]
 TIMER_GAP = 5.0
 """The distance between a server's disc and its timer."""
 MAX_LANES = 9

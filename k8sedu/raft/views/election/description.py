@@ -59,7 +59,7 @@ REPLIES = {
 }
 """Kind of message, and whether it is a refusal → its name."""
 
-Flight = tuple[str, str, str, bool, bool]
+type Flight = tuple[str, str, str, bool, bool]
 """A message in flight, as `_read_flight` returns it."""
 _read_flight = itemgetter("kind", "sender", "receiver", "reject", "lost")
 _read_group = itemgetter("role", "term", "voters", "outgoing", "learners")

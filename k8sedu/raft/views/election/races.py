@@ -53,7 +53,7 @@ class Race(NamedTuple):
         return (node["status"], node["role"], node["term"]) == ("up", role, term)
 
 
-Races = tuple[Race, ...]
+type Races = tuple[Race, ...]
 
 
 def update_races(races: Races, event: Event, past: Past = NO_PAST) -> Races:

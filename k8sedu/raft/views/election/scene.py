@@ -62,7 +62,7 @@ from k8sedu.trace import Frozen, NoFramesError, Step, Trace
 FramesError = NoFramesError
 framed = frame_of
 LOST_KINDS = frozenset({"message_lost", "message_dropped"})
-Shapes = tuple[Shape, ...]
+type Shapes = tuple[Shape, ...]
 
 LANE_NAME_GAP = 10
 BUTTON_PADDING_LEFT = 6

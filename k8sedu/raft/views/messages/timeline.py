@@ -27,7 +27,7 @@ MAX_LIFELINES = 12
 MAX_LOGS = 24
 ARRIVAL, HAPPENING, SENDING = range(3)
 """The order within one step of the run."""
-Position = tuple[int, int, int, int]
+type Position = tuple[int, int, int, int]
 """A time, the index of a step, the order within that step, and a number that breaks ties."""
 
 

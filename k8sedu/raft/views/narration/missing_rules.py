@@ -65,7 +65,7 @@ BEHAVIOR_WITHOUT_RULE = {
 }
 """Rule → what the servers do without it, in about five words."""
 
-StepExplainer = tuple[tuple[str, ...], Callable[[Moment], RuleCaptions | None]]
+type StepExplainer = tuple[tuple[str, ...], Callable[[Moment], RuleCaptions | None]]
 """Kinds of steps, and the function that returns their captions."""
 APPENDS = ("receive_append_entries",)
 REPLIES = ("receive_request_vote_reply", "receive_append_entries_reply")

@@ -22,7 +22,7 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import wrap
 
-Logs = Mapping[str, Sequence[int]]
+type Logs = Mapping[str, Sequence[int]]
 """Server → the terms of its entries, starting at index 1."""
 
 BOX = 27.0

@@ -43,7 +43,7 @@ from k8sedu.stage.scenes.text_metrics import BOLD, text_width, wrap
 from k8sedu.stage.scenes.theme import Theme, colour, readable_on
 from k8sedu.trace import Trace
 
-_Point = tuple[float, float]
+type _Point = tuple[float, float]
 
 WIDTH_IN = 9.6
 """The width of a chart in inches: that of the stage, 960 px."""

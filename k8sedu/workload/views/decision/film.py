@@ -27,11 +27,11 @@ from k8sedu.workload.views.points import (
     join_ending,
 )
 
-DrawBoard = Callable[..., Scene]
+type DrawBoard = Callable[..., Scene]
 """A function with the arguments of `draw_cell`."""
-ChooseDrawing = Callable[[frozenset[str]], DrawBoard]
+type ChooseDrawing = Callable[[frozenset[str]], DrawBoard]
 """Returns the drawing for the parts that a walkthrough shows."""
-DrawingOf = Callable[[Moment, frozenset[str] | None], DrawBoard]
+type DrawingOf = Callable[[Moment, frozenset[str] | None], DrawBoard]
 """Returns the drawing of one moment. Outside a walkthrough, it gets None for the parts."""
 
 LEGEND = (

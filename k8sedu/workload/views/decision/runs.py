@@ -21,7 +21,7 @@ ROLES = ("blue", "purple", "grey", "green", "sky", "yellow")
 OPENERS = frozenset({"a", "it", "its", "the", "they", "some", "one", "no"})
 """Words that get a capital letter when a caption begins with them. Names keep their spelling."""
 
-Verdicts = Mapping[str, tuple[str, float | None]]
+type Verdicts = Mapping[str, tuple[str, float | None]]
 """Machine → the reason against it or "", and its score or None."""
 
 

@@ -40,7 +40,7 @@ from k8sedu.trace import Trace
 from k8sedu.trace.script import UNKNOWN
 from k8sedu.trace.view_options import takes
 
-Span = tuple[str, str, int, int]
+type Span = tuple[str, str, int, int]
 """A band's lane, its state, and its start and end in microseconds."""
 
 NARROW_PT = 330

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.scenes.descriptions import Fact
 
-Period = tuple[int, int]
+type Period = tuple[int, int]
 """A start and an end, in microseconds."""
 
 

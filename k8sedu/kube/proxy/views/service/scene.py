@@ -35,7 +35,7 @@ from k8sedu.stage.scenes.forms import PAGE, Form
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Shape
 
-PodMenu = Callable[[PodFacts], str | None]
+type PodMenu = Callable[[PodFacts], str | None]
 RULE_MENU = "rule"
 
 

@@ -30,7 +30,7 @@ BOUNCE = (-50, 34)
 """How far a lost connection falls back."""
 HIDDEN_TIME_SHARE = 0.15
 """The share of its usual time that a dot needs for the distance that it covers below the rules."""
-Polyline = tuple[Point, ...]
+type Polyline = tuple[Point, ...]
 
 LINE_WIDTH = 3
 RESTING_SHARES = (0.4, 0.68, 0.16)

@@ -29,7 +29,7 @@ MAX_SUFFIX_LENGTH = len("-10-2")
 DASHED = {"exposed": "vermillion", "victim": "vermillion", "planned": "orange", "lifted": "grey"}
 """State of a Pod → the color of its dashed outline."""
 
-Detail = Literal["names", "priorities", "owners"]
+type Detail = Literal["names", "priorities", "owners"]
 DETAILS: tuple[Detail, ...] = ("names", "priorities", "owners")
 """The levels of detail of a chip without a state, highest first. Crowded nodes get less."""
 

@@ -16,7 +16,7 @@ def _verdict_reasons(row: Row) -> tuple[Words, ...]:
     return row.verdict.reasons if row.verdict else ()
 
 
-GroupingKey = Callable[[Row], Hashable]
+type GroupingKey = Callable[[Row], Hashable]
 GROUPING_KEYS: tuple[GroupingKey, ...] = (
     lambda row: row.is_down,
     _verdict_sign,

@@ -42,7 +42,7 @@ MAX_COLUMNS = 3
 MAX_NOTE_LINES = 3
 MAX_VERDICT_LINES = 4
 
-Zones = Mapping[str, Sequence[str]]
+type Zones = Mapping[str, Sequence[str]]
 """The title of a zone → its nodes. Without zones, the only title is empty."""
 
 
