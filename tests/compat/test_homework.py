@@ -14,8 +14,9 @@ from compat.stored import Answers, name_of, stored
 from k8sedu.cli import main
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.released_by import is_this_release
+from k8sedu.homework.assignment.seeds import read_secret
 from k8sedu.homework.record.store import Store
-from k8sedu.homework.submissions.owners import read_owner
+from k8sedu.homework.submissions.owners import is_genuine, read_owner
 from k8sedu.own_releases import COMMITS
 
 GRADE = "grade submissions --students class.csv -o grades.csv --due 2026-12-05 --workers 1"
@@ -94,21 +95,12 @@ def test_grade_changes_nothing_and_offers_two_ways(table: Path) -> None:
     assert read_files() == files
 
 
-def repair_imports() -> None:
-    """Write the instructor's notebook with today's import paths, as `raft.ipynb`."""
-    text = Path("instructor/raft.ipynb").read_text(encoding="utf-8")
-    repaired = text.replace("k8sedu.course.homework", "k8sedu.homework")
-    Path("raft.ipynb").write_text(repaired, encoding="utf-8")
-
-
 def test_the_secret_gives_the_same_seeds(term: Path) -> None:
-    """A new release with the course's secret gives each student the same parameters."""
-    repair_imports()
-    call("release raft.ipynb --students class.csv -o again")
-    paths = sorted(path.relative_to("release") for path in Path("release").rglob("*.ipynb"))
-    assert len(paths) > 1
-    for path in paths:
-        assert read_owner("again" / path).seed == read_owner("release" / path).seed != 0
+    """Each student's parameters are still recognized as theirs."""
+    owners = [read_owner(path) for path in Path("release").rglob("*.ipynb")]
+    assert len(owners) > 1
+    secret = read_secret(Path("course.secret"))
+    assert all(is_genuine(owner, "raft", secret) for owner in owners)
 
 
 def test_a_student_is_told_the_release(term: Path) -> None:
@@ -117,19 +109,13 @@ def test_a_student_is_told_the_release(term: Path) -> None:
     assert output.startswith(f"Your class uses k8sedu {term.parent.name}, but")
 
 
-@pytest.mark.needs("sandbox")
-def test_questions_that_no_longer_run_need_a_repair(term: Path, answers: Answers) -> None:
-    """After it, the same submissions get the same points, including manual ones."""
+def test_questions_that_no_longer_run_are_not_upgraded(term: Path) -> None:
+    """They need modules and judges that are gone, so only their own release can grade them."""
     files = read_files()
     output = call(f"{GRADE} --upgrade", code=1)
     assert "cannot be upgraded, because its questions no longer run" in output
+    assert f"@{COMMITS[term.parent.name]}" in output
     assert read_files() == files
-    repair_imports()
-    output = call(f"{GRADE} --upgrade --assignment raft.ipynb")
-    assert " 0 graded earlier" in output
-    assert "no points have changed" in output
-    answers.compare(term, points())
-    assert "3 graded earlier" in call(GRADE)
 
 
 @pytest.mark.needs("sandbox")
