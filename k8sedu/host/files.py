@@ -63,7 +63,21 @@ def read_text(path: Path, *, most_bytes: int = MAX_FILE_BYTES) -> str:
         TextInputError: the file is not text, or is larger than `most_bytes`.
         OSError: the file cannot be read.
     """
-    name = "the standard input" if str(path) == "-" else str(path)
+    return decode(read_unpacked(path, most_bytes), _name_file(path))
+
+
+def _name_file(path: Path) -> str:
+    return "the standard input" if str(path) == "-" else str(path)
+
+
+def read_unpacked(path: Path, most_bytes: int) -> bytes:
+    """Return the bytes of a file or of standard input, with gzip unpacked.
+
+    Raises:
+        TextInputError: the file is damaged, or is larger than `most_bytes`.
+        OSError: the file cannot be read.
+    """
+    name = _name_file(path)
     if str(path) == "-":
         data = read_at_most(sys.stdin.buffer, most_bytes)
         size = 0
@@ -79,7 +93,7 @@ def read_text(path: Path, *, most_bytes: int = MAX_FILE_BYTES) -> str:
         data = _decompress_gzip(data, name, most_bytes) if size <= most_bytes else b""
     if max(len(data), size) > most_bytes:
         raise TooLargeError(f"{name} exceeds the limit of {most_bytes >> 20} MiB")
-    return decode(data, name)
+    return data
 
 
 def read_at_most(stream: IO[bytes] | gzip.GzipFile, most_bytes: int) -> bytes:

@@ -60,7 +60,7 @@ def sweep(
         SweepError: a call fails; the message names its settings.
         LimitError: there are too many combinations.
     """
-    if isinstance(function, Trace | pd.DataFrame) or not callable(function):
+    if not callable(function):
         raise SweepError(f"sweep got {short(function)}, expected a function of the settings")
     if executor is not None and not hasattr(executor, "submit"):
         raise SweepError(f"executor is {short(executor)}, expected a Dask client or an Executor")

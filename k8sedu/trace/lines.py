@@ -20,12 +20,12 @@ from pathlib import Path
 from typing import Any
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.files import read_text, write_whole
+from k8sedu.host.files import read_unpacked, write_whole
 from k8sedu.host.format_numbers import check_format
 from k8sedu.host.suffixes import suffix_for
 from k8sedu.language import plural
 from k8sedu.limits import MIB, TRACE_SIZE, LimitError
-from k8sedu.text.decoding import TextInputError
+from k8sedu.text.decoding import TextInputError, decode_unicode
 from k8sedu.text.json_input import describe_nesting_limit, loads
 from k8sedu.trace.difference import DifferenceError, difference, patch
 from k8sedu.trace.frozen import Frozen, freeze, short
@@ -102,7 +102,7 @@ def _read_original_bytes(path: Path) -> bytes:
     if data.startswith(b"{") and not data.partition(b"\n")[0].endswith(b"\r"):
         return data
     try:
-        return read_text(path, most_bytes=max_bytes).encode()
+        return decode_unicode(read_unpacked(path, max_bytes), path.name).encode()
     except LimitError:
         raise TRACE_SIZE.error(f"{path.name} unpacks to more than {max_bytes:,} bytes") from None
     except TextInputError:

@@ -9,7 +9,7 @@ import pytest
 from k8sedu.homework import judged_by
 from k8sedu.homework.assignment.blame import BLOCKED
 from k8sedu.homework.assignment.checking import UNANSWERED, Answer, Claim
-from k8sedu.homework.assignment.constant_answers import UNEARNED
+from k8sedu.homework.assignment.constant_answers import IGNORES_ARGUMENTS, MEMORIZED_ANSWERS
 from k8sedu.homework.assignment.judging import Judge, judge_of
 from k8sedu.homework.assignment.split import Checks
 from k8sedu.homework.marking.cell_checks import judged_cell
@@ -50,7 +50,9 @@ def test_a_file_name_does_not_decide_who_has_submitted(etcd_class: Any, tmp_path
     assert next(Collected("etcd", tuple(sent)).summarize()) == "2 students have submitted etcd"
 
 
-@pytest.mark.parametrize("sentence", [*UNANSWERED, *BLOCKED, *sorted(UNEARNED)])
+@pytest.mark.parametrize(
+    "sentence", [*UNANSWERED, *BLOCKED, *IGNORES_ARGUMENTS, *MEMORIZED_ANSWERS]
+)
 def test_a_quoted_sentence_is_an_ordinary_fault(sentence: str) -> None:
     """Here, an author's judge repeats what the student has returned."""
     (check,) = judge_and_store(judged_by(str), CallResult(sentence)).checks

@@ -7,12 +7,14 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
+from pkgutil import resolve_name
 from typing import Any
 
 import pytest
 
 from k8sedu import K8sEduError, kube
 from k8sedu.trace import NoFramesError, Trace
+from k8sedu.trace.verbs import verbs_of
 
 STORED = Path(__file__).parents[1] / "compat"
 RUNS = {
@@ -35,11 +37,17 @@ def without_frames(system: str) -> Trace:
 
 
 def views_of(system: str) -> dict[str, Callable[[Trace], Any]]:
-    """Return the public functions in a system's views that need only a trace."""
+    """Return the public functions in a system's views, and those behind its verbs, that need only a
+    trace.
+    """
     module = importlib.import_module(f"k8sedu.{system}.views")
+    functions = {name: getattr(module, name) for name in module.__all__}
+    for view in verbs_of(system).views.values():
+        paths = filter(None, (view.animation, view.chart, view.table))
+        functions |= {path: resolve_name(path) for path in paths}
     return {
         name: view
-        for name, view in ((name, getattr(module, name)) for name in module.__all__)
+        for name, view in functions.items()
         if inspect.isfunction(view) and not name.startswith("_") and needs_only_a_trace(view)
     }
 

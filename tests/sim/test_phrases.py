@@ -3,7 +3,7 @@
 import pytest
 
 from k8sedu import etcd, raft
-from k8sedu.etcd.lab import terms
+from k8sedu.etcd.lab import menus as etcd_menus
 from k8sedu.raft.views.election import menus
 from k8sedu.sim.faults import FaultError, read_faults
 from k8sedu.sim.vocabulary import vocabulary_of
@@ -34,7 +34,7 @@ def test_a_phrase_is_its_line(system, phrase, line):
     assert read_faults(phrase, system) == read_faults(line, system)
 
 
-@pytest.mark.parametrize(("system", "lab"), [("raft", menus), ("etcd", terms)])
+@pytest.mark.parametrize(("system", "lab"), [("raft", menus), ("etcd", etcd_menus)])
 def test_every_menu_item_begins_a_line(system, lab):
     """A new item needs a fault or a phrase."""
     labels = [action.label for menu in lab.MENUS.values() for action in menu if action.label]

@@ -43,7 +43,7 @@ def preemption() -> Trace:
     return scheduler.simulate(
         objects=objects,
         arrivals=[(2_000, pod("shop", cpu="2", priority=100))],
-        changes=["at 4000 taint n1 gpu=yes:NoSchedule"],
+        script=["at 4000 taint n1 gpu=yes:NoSchedule"],
         duration_ms=6_000,
     )
 

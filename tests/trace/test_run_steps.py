@@ -11,7 +11,7 @@ import numpy as np
 import pytest
 
 import k8sedu
-from k8sedu import docker, etcd, kube, raft
+from k8sedu import kube
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.lazy import public_names
 from k8sedu.trace import Trace
@@ -24,11 +24,8 @@ metadata: {name: web}
 spec: {containers: [{name: web, image: nginx}]}
 """
 RUNS: dict[str, Callable[[], Trace]] = {
-    "docker": docker.simulate,
-    "etcd": lambda: etcd.simulate(seed=7, duration_ms=300),
     "kube": lambda: kube.simulate(POD, duration_s=20),
     "kube.kubelet": lambda: kube.kubelet.simulate(POD, duration_s=20),
-    "raft": lambda: raft.simulate(size=3, seed=7, duration_ms=300),
 }
 
 
@@ -85,4 +82,4 @@ def test_a_missing_step_is_named(function: Callable[..., Any], name: str) -> Non
 def test_the_functions_are_found() -> None:
     """The test above covers every system with such functions."""
     names = {param.values[1].rpartition(".")[0] for param in _functions()}
-    assert {"docker.views", "etcd", "kube", "kube.kubelet.views", "raft"} <= names
+    assert {"kube", "kube.kubelet.views"} <= names

@@ -1,5 +1,6 @@
 import pickle
 import re
+from annotationlib import Format
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
@@ -168,7 +169,9 @@ def test_every_view_declares_its_signature_and_options(system: str) -> None:
         assert not view.chart or chart_of(resolve_name(view.chart))
         for path in filter(None, (view.animation, view.chart, view.table, view.lab)):
             function = resolve_name(path)
-            _, *parameters = signature(function).parameters.values()
+            _, *parameters = signature(
+                function, annotation_format=Format.STRING
+            ).parameters.values()
             named = {each.name for each in parameters if each.kind is not each.VAR_KEYWORD}
             declared = {*options_of(function).listed, *options_of(function).unlisted}
             assert named - declared <= (common if path in view[:2] else set()), path

@@ -10,10 +10,9 @@ from pathlib import Path
 import pytest
 from support.seeds import seeds
 
+from k8sedu import K8sEduError
 from k8sedu.etcd.sim import (
     Clients,
-    SimulationError,
-    fork,
     rerun,
     run_scenario,
     scenario_of,
@@ -188,11 +187,11 @@ def test_a_fork_keeps_the_past() -> None:
     saved as a scenario.
     """
     trace = simulate(seed=7, duration_ms=5_000, clients=BUSY)
-    other = fork(trace, trace.at_ms(3_000), [crash("n1", at_ms=3_100)])
+    other = trace.fork("at 3100ms crash n1", at="3s")
     assert trace.fork_point(other) > trace.at_ms(3_000).index
     assert rerun(trace).digest() == run_scenario(scenario_of(trace)).digest() == trace.digest()
-    with pytest.raises(SimulationError, match="before the fork"):
-        fork(trace, trace.at_ms(3_000), [crash("n1", at_ms=100)])
+    with pytest.raises(K8sEduError, match="before the fork"):
+        trace.fork("at 100ms crash n1", at="3s")
 
 
 def test_a_trace_survives_its_file(tmp_path: Path) -> None:

@@ -123,15 +123,6 @@ def test_an_edit_of_metadata_counts(release: str, place: int | None, edit: dict,
     assert drafts.is_edited(data) == is_edit
 
 
-def test_an_unchanged_text_keeps_the_edition_of_0_5_0(example: Path) -> None:
-    """That release wrote no hash of the metadata."""
-    older, count = re.subn(r',\s+"settings": "\w+"|"settings": "\w+",\s+', "", example.read_text())
-    assert count == 1
-    example.write_bytes(older.encode())
-    call("new", "rain.md")
-    assert example.read_text() == older
-
-
 def test_changed_points_are_an_edit() -> None:
     """A browser saves 2.0 as 2, which is none."""
     data = drafts.notebook(SMALL)

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.marked_results import write_result
 
 from k8sedu.homework.assignment import judging
 from k8sedu.homework.assignment.judging import Judge
@@ -56,8 +57,8 @@ def bob(raft_class: Any) -> Result:
 def store(tmp_path: Path, ada: Result, bob: Result) -> Store:
     """Return the results of both."""
     made = Store(tmp_path / "results")
-    made.write(ada)
-    made.write(bob)
+    write_result(made, ada)
+    write_result(made, bob)
     return made
 
 

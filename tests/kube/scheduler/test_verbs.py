@@ -60,8 +60,9 @@ def reload(run: Trace, folder: Path) -> Any:
 def test_the_signature_has_every_setting(model: Any, settings: Any) -> None:
     """`simulate` and `Settings` have the same defaults."""
     parameters = signature(model.simulate).parameters
-    defaults = {name: parameters[name].default for name in settings._fields}
-    assert defaults == settings(duration_ms=None)._asdict()
+    expected = settings(duration_ms=None)._asdict()
+    expected.pop("changes", None)  # the script fills it
+    assert {name: parameters[name].default for name in expected} == expected
 
 
 @both

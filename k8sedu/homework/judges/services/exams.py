@@ -303,7 +303,11 @@ def sender_judge(given: Mapping[str, Any], letter: str) -> Judge:
     )
 
 
-def repair_checks(scene: Mapping[str, Any], *, revised: Literal[True] = True) -> list[Criterion]:  # noqa: ARG001
+def repair_checks(
+    scene: Mapping[str, Any],
+    *,
+    revised: Literal[True] = True,  # noqa: ARG001 (released notebooks pass it)
+) -> list[Criterion]:
     """Return the visible checks of the repaired Service. A wrong port does not fail the checks of
     the selector. The notebook passes `revised`, which selects nothing (see `Exam.revised`).
     """

@@ -25,11 +25,11 @@ WRONG: list[tuple[dict[str, Any], str]] = [
         ),
     ),
     (
-        {"changes": ["at 1 cordon n9"]},
+        {"script": ["at 1s cordon n9"]},
         "the command 'cordon n9' names an unknown node; the nodes include n1",
     ),
     (
-        {"changes": ["at 99999999 cordon n1"]},
+        {"script": ["at 40s cordon n1"], "duration": "30s"},
         "'cordon n1' is after the end of the run at 30000 ms",
     ),
     ({"workload": make(stream(0, "w"))}, "give either a workload or objects, not both"),
