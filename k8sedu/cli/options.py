@@ -17,7 +17,7 @@ from k8sedu.language import LANGUAGES
 if TYPE_CHECKING:
     NumbersType = click.ParamType[tuple[int, ...]]
 else:
-    NumbersType = click.ParamType  # generic since click 8.4; older versions work, too
+    NumbersType = click.ParamType  # it is not generic in Pyodide's build of click
 
 INPUT_FILE = click.Path(path_type=Path, exists=True, dir_okay=False)
 OUTPUT_FILE = click.Path(path_type=Path, dir_okay=False)

@@ -4,7 +4,6 @@ import hashlib
 import json
 import re
 import subprocess
-from pathlib import Path
 
 import pytest
 
@@ -56,6 +55,7 @@ def test_every_earlier_release_has_its_commit() -> None:
     assert not missing, f"add {missing} to COMMITS in k8sedu/own_releases.py"
 
 
+@pytest.mark.needs("history")
 @pytest.mark.parametrize(("release", "commit"), COMMITS.items())
 def test_a_commit_has_its_release(release: str, commit: str) -> None:
     """It also has the assignments that the release shipped."""
@@ -63,10 +63,6 @@ def test_a_commit_has_its_release(release: str, commit: str) -> None:
     def show(path: str) -> bytes:
         return subprocess.check_output(["git", "show", f"{commit}:{path}"], cwd=ROOT)
 
-    if not Path(ROOT, ".git").exists() or subprocess.check_output(
-        ["git", "rev-parse", "--is-shallow-repository"], cwd=ROOT
-    ).startswith(b"true"):
-        pytest.skip("this copy of the project has no history")
     assert f'__version__ = "{release}"'.encode() in show("k8sedu/__init__.py")
     if (HERE / release / "editions.txt").is_file():
         for file, digest in read_digests(release).items():

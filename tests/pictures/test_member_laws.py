@@ -134,7 +134,8 @@ def test_the_picture_agrees_with_the_run_at_any_time(run, member, data) -> None:
             check_moment(run, frames[film.step_at(time_us)], member, time_us)
     for frame in data.draw(st.lists(st.sampled_from(film.frames[1:-1]), min_size=3, max_size=3)):
         check_restart(run, film.frame_at(frame.time_us), member, frame.time_us)
-    check_restart(run, film.frames[-1], member, run.duration_us - 1)
+    last_us = run.duration_us - 1  # the database may be committed at the very end
+    check_restart(run, film.frame_at(last_us), member, last_us)
 
 
 @user_scripts.examples(4)

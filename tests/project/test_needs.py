@@ -186,7 +186,7 @@ def test_bare_hides_all_but_the_system(tmp_path: Path, has_unshare: bool) -> Non
         text=True,
     )
     # uv may be a package of this Python.
-    kept = {"bash", "dash", "git", "landlock", "sandbox", "setpriv", "uv"}
+    kept = {"bash", "dash", "git", "history", "landlock", "sandbox", "setpriv", "uv"}
     missing = [name for name in re.findall(r"no (\S+):", report) if name not in kept]
     assert missing == [name for name in needs.NEEDS if name not in kept]
 

@@ -92,6 +92,11 @@ def _find_checkout() -> str | None:
     return shutil.which("git") if (Path(__file__).parents[2] / ".git").exists() else None
 
 
+def _find_history() -> str | None:
+    is_shallow = (Path(__file__).parents[2] / ".git/shallow").exists()
+    return None if is_shallow else _find_checkout()
+
+
 def _find_webassembly() -> str | None:
     source = os.environ.get("K8SEDU_PYODIDE") or shutil.which("npm")
     return source if find_spec("deno") else None
@@ -124,6 +129,7 @@ NEEDS = {
     "fish": _shell("fish", "apt-get install fish"),
     "geckodriver": Need(_find_geckodriver, "install geckodriver from conda-forge"),
     "git": Need(_find_checkout, "apt-get install git, and work in a clone"),
+    "history": Need(_find_history, "git fetch --unshallow"),
     "helm": _client("helm"),
     "js-tools": Need(
         _under("K8SEDU_JS_TOOLS", "node_modules"), ".ci/js-tools DIR, then set K8SEDU_JS_TOOLS=DIR"

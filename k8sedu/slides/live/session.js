@@ -119,7 +119,7 @@ export class Session {
 
   /** Pause at the moment that a slide shows. @param {Player} slidePlayer */
   standAtMomentOf(slidePlayer) {
-    const { time, index } = slidePlayer.clock;
+    const { time, index = 0 } = slidePlayer.clock;
     const shown = slidePlayer.film.frames[index];
     const frames = this.view.film.frames;
     // Several steps can share an instant, and the slide may show an early one.

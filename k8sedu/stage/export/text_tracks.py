@@ -1,7 +1,7 @@
 """The text tracks of an MP4: one with each step's title and caption, and one with its state.
 
-Older versions of `av` cannot open an encoder for text, but all can copy a track. So a track starts
-as the copy of an empty one. Its samples are only a length and a text.
+A track needs no encoder, because its samples are only a length and a text. So it starts as the copy
+of an empty one.
 
 Source: the format `tx3g` (3GPP Timed Text), which FFmpeg calls `mov_text`.
 """
