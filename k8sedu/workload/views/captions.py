@@ -6,7 +6,7 @@ from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step
 from k8sedu.workload.views.reasons import reason_words
 
-Say = Callable[[Frozen, str], Words]
+type Say = Callable[[Frozen, str], Words]
 
 
 def caption(step: Step) -> Words:
