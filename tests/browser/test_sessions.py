@@ -42,3 +42,12 @@ def test_the_next_day_it_continues(in_lab: Callable[..., Watched], lab: Lab) -> 
     assert frames(page) == before
     close(page, lab)
     assert frames(in_lab("tomorrow.ipynb", CELL).page) == before
+
+
+def test_an_action_that_cannot_be_restored_is_listed(in_lab: Callable[..., Watched]) -> None:
+    """The list appears in the lab's language, and as text."""
+    opening = "import k8sedu\nk8sedu.language('zh')\nlab = k8sedu.raft.lab(size=3)\nlab"
+    resuming = "lab.resume([[3000, 0, None, None, 'script', 'dance <b>n2</b>', False]])"
+    page = in_lab("unrestored.ipynb", opening, resuming).page
+    assert page.locator(".unrestored li").inner_text() == "dance <b>n2</b>"
+    assert "无法恢复" in page.locator(".unrestored p").inner_text()

@@ -57,7 +57,16 @@ MODULES = (
     "talk",
     "player",
 )
-LAB_PARTS = ("patches", "scriptbox", "editor", "puzzle", "answer", "running", "linked")
+LAB_PARTS = (
+    "patches",
+    "scriptbox",
+    "editor",
+    "puzzle",
+    "answer",
+    "running",
+    "unrestored",
+    "linked",
+)
 REQUEST_PARTS = ("requests", "trouble")
 CONNECTION_PARTS = (*REQUEST_PARTS, "stall", "mirror", "jupyter", "connection")
 LIVE_PARTS = (*REQUEST_PARTS, *LAB_PARTS, "memory", "python", "pages", "links", "cells", "live")

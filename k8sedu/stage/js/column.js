@@ -28,12 +28,12 @@ export class Column {
     this.rest = h("div", { class: "controls" });
     this.notice = h("div", { class: "notice", role: "status" });
     this.remark = h("p", { class: "remark" });
-    this.unrestored = h("div", { class: "unrestored" });
-    this.unrestoredShown = "";
+    /** Only a player with a Python has this list. @type {{fill: () => void} | undefined} */
+    this.unrestored = undefined;
     this.switch = h("button", { type: "button", class: "switch", onclick: () => this.turn() });
     this.element = h("div", { class: "side" }, player.task.element, this.switch, this.rest);
     /** What stands under the transport bar. */
-    this.below = h("div", { class: "below" }, player.terminal.element, this.unrestored, this.remark);
+    this.below = h("div", { class: "below" }, player.terminal.element, this.remark);
   }
 
   get isShown() {
@@ -107,21 +107,7 @@ export class Column {
     this.hint.textContent = Object.keys(player.film.menus).length && !hasCard ? player.word("hintLive") : "";
     this.arrange();
     this.showNotice();
-    this.listUnrestored();
-  }
-
-  /** List the saved actions that the lab could not repeat. */
-  listUnrestored() {
-    const { player } = this;
-    /** @type {[string, string][]} */
-    const wordings = player.model.get("unrestored") ?? [];
-    const actions = wordings.map(([english, chinese]) => (player.language === "zh" ? chinese : english));
-    const heading = player.word("unrestored");
-    const content = JSON.stringify([heading, actions]);
-    if (content === this.unrestoredShown) return; // the reader may be scrolling through the list
-    this.unrestoredShown = content;
-    const items = actions.map((action) => h("li", {}, action));
-    this.unrestored.replaceChildren(...(items.length ? [h("p", {}, heading), h("ul", { tabindex: 0 }, ...items)] : []));
+    this.unrestored?.fill();
   }
 
   /** Fill the task card, and put the other controls below it. */

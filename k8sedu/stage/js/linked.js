@@ -4,6 +4,7 @@ import { withPatches } from "./patches.js";
 import player from "./player.js";
 import { RunningLab } from "./running.js";
 import { TroubleNotice } from "./trouble.js";
+import { UnrestoredList } from "./unrestored.js";
 
 /** @import { Model } from "./patches.js" */
 /** @import { Requests } from "./requests.js" */
@@ -22,7 +23,14 @@ export function renderLinked(model, el, LongRun) {
   const showsProgress = () => Boolean(view.lab?.puzzle.computing);
   view.notice = new TroubleNotice(model.requests, { isChinese: () => view.language === "zh", waits, showsProgress });
   view.root.append(view.notice.style, view.notice.element);
+  const unrestored = new UnrestoredList(view);
+  const fillUnrestored = () => unrestored.fill();
+  view.controls.unrestored = unrestored;
+  view.controls.remark.before(unrestored.element);
+  fillUnrestored();
+  model.on("change:unrestored", fillUnrestored);
   const close = () => {
+    model.off("change:unrestored", fillUnrestored);
     view.notice.close();
     closePlayer();
   };

@@ -216,12 +216,10 @@ export class Player {
     };
     this.onMessage = (message) => receive(this, message);
     this.onCard = () => (this.controls.arrange(), this.lab?.box.show(), this.layout.measure());
-    this.onUnrestored = () => this.controls.listUnrestored();
     this.model.on("change:card", this.onCard);
     this.model.on("change:document", this.onDocument);
     this.model.on("change:step", this.onStep);
     this.model.on("change:kept", this.onDocument);
-    this.model.on("change:unrestored", this.onUnrestored);
     this.model.on("msg:custom", this.onMessage);
     this.dress();
     join(this);
@@ -238,7 +236,6 @@ export class Player {
     this.model.off("change:document", this.onDocument);
     this.model.off("change:step", this.onStep);
     this.model.off("change:kept", this.onDocument);
-    this.model.off("change:unrestored", this.onUnrestored);
     this.model.off("msg:custom", this.onMessage);
     cancelAnimationFrame(this.request);
   }

@@ -30,7 +30,6 @@ export const WORDS = {
   example: ["e.g. {}", "例如 {}"],
   promptKeys: ["Type a command and press Enter.  ↑ earlier commands  ↓ suggestions", "输入命令后按 Enter。↑ 历史命令  ↓ 建议的命令"],
   afresh: ["start afresh", "重新开始"],
-  unrestored: ["These saved actions could not be restored, but they stay saved:", "以下已保存的操作无法恢复，但仍会保留："],
   kept: ["Your previous actions were restored ({}). This button deletes them.", "上次的操作已恢复（{} 个）。此按钮会删除它们。"],
   keySteps: ["This long run shows only {} key steps out of {}. Run the notebook to see them all.", "这次运行很长，这里只显示 {} 个关键步骤（共 {} 步）。运行笔记本即可查看全部步骤。"],
   asleep: ["This is a recording: to change the run, choose Run All in the notebook.", "这是录像：想改变这次运行，请在笔记本中选择“全部运行”（Run All）。"],
