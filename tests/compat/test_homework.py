@@ -124,7 +124,7 @@ def test_a_half_graded_class_is_finished(room: Path) -> None:
     shutil.copytree(stored("homework-refused")[0], room, dirs_exist_ok=True)
     before = points("g.csv")
     call("grade fourth -o g.csv", code=1)
-    assert "no points have changed" in call("grade fourth -o g.csv --upgrade --workers 1")
+    assert "give other points to 0 of" in call("grade fourth -o g.csv --upgrade --workers 1")
     assert points("g-0.9.0.csv") == before
     assert [float(row[1]) for row in points("g.csv")] == [2.8, 4, 8, 8, 8, 0, 8]
     results = Store(Path("g.results")).latest()

@@ -16,7 +16,7 @@ from k8sedu.homework.record.backup import back_up_class
 from k8sedu.homework.record.facts import Facts
 from k8sedu.homework.record.grades import Grade
 from k8sedu.homework.record.store import Store
-from k8sedu.homework.record.upgrades import find_changed_points
+from k8sedu.homework.record.upgrades import find_changed_points, has_earlier_points
 from k8sedu.homework.submissions import kept_notebooks, roster
 from k8sedu.language import plural
 
@@ -69,10 +69,16 @@ def print_upgrade_summary(facts: Facts, grades: Sequence[Grade], release: str) -
     """Say how many grades an upgrade has changed. The lines on unsettled grades have the points."""
     if is_this_release(release):
         return
-    count = sum(
-        any(find_changed_points(facts, grade.result.student, grade.attempt))
-        for grade in grades
-        if grade.attempt
-    )
-    outcome = f"the points of {plural(count, 'student')} have" if count else "no points have"
-    click.echo(f"upgraded from k8sedu {release} to {k8sedu.__version__}: {outcome} changed")
+    attempts = {grade.result.student: grade.attempt for grade in grades if grade.attempt}
+    changes = [
+        any(find_changed_points(facts, student, attempt))
+        for student, attempt in attempts.items()
+        if has_earlier_points(facts, student, attempt)
+    ]
+    outcome = f"k8sedu {release} has graded no notebook, so no points can be compared"
+    if changes:
+        outcome = (
+            f"the checks give other points to {sum(changes)} of the"
+            f" {plural(len(changes), 'student')} whom {release} has graded"
+        )
+    click.echo(f"upgraded from k8sedu {release} to {k8sedu.__version__}: {outcome}")

@@ -21,7 +21,7 @@ MAX_LISTED_CHANGES = 30
 """Maximum number of students who are listed with their previous points. The table contains all of
 them.
 """
-ELSEWHERE = "no notebook is in this folder, so the grade of the earlier one is kept"
+ELSEWHERE = "no notebook is in this folder, so the earlier one still counts"
 SUPERSEDED = "the submission in this folder does not count; `homework explain` shows which one does"
 UNORDERED = (
     "the downloads have different notebooks, whose order is unknown, so this one counts;"

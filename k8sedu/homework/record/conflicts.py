@@ -19,7 +19,11 @@ from k8sedu.homework.record.attempts import (
 )
 from k8sedu.homework.record.facts import WHOLE_CLASS, Attempt, Facts, Matter, PlatformRow, Policy
 from k8sedu.homework.record.moments import Moment, is_same_in_zone, is_same_moment
-from k8sedu.homework.record.upgrades import find_changed_points, predates_upgrade
+from k8sedu.homework.record.upgrades import (
+    find_changed_points,
+    find_doubtful_questions,
+    predates_upgrade,
+)
 from k8sedu.homework.record.verdicts import list_verdicts
 from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.submissions.times import USE_ENGLISH
@@ -296,7 +300,9 @@ def _format_moment(moment: Moment | None) -> str:
 
 
 def _compare_releases(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
-    """Report each point that an upgrade has changed, and a notebook that it has not reached."""
+    """Report each point that an upgrade has or may have changed, and a notebook that it has not
+    reached.
+    """
     upgrade = facts.release
     if not upgrade.upgraded_from or attempt.fault:
         return
@@ -308,6 +314,12 @@ def _compare_releases(facts: Facts, student: str, attempt: Attempt) -> Iterator[
         reason = (
             f"the upgrade from k8sedu {upgrade.upgraded_from} has changed the checks' points for"
             f" {question} from {before:g} to {after:g}"
+        )
+        yield Conflict(f"upgrade {upgrade.version} {question}", reason, (Remedy.OVERRIDE,))
+    for question in find_doubtful_questions(facts, student, attempt):
+        reason = (
+            f"the upgrade from k8sedu {upgrade.upgraded_from} has changed a classmate's points for"
+            f" {question}, and that release has not graded this notebook"
         )
         yield Conflict(f"upgrade {upgrade.version} {question}", reason, (Remedy.OVERRIDE,))
 

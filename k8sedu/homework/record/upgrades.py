@@ -1,10 +1,12 @@
 """Compare a student's verdicts from before and after the class moved to another release."""
 
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 from typing import NamedTuple
 
 from k8sedu.homework.record.facts import Attempt, Facts, Verdict
 from k8sedu.homework.record.verdicts import combine_verdicts, list_verdicts
+from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.own_releases import is_same_release
 
 
@@ -45,6 +47,36 @@ def find_changed_points(facts: Facts, student: str, attempt: Attempt) -> Iterato
         later = (first.get(question, points_before), now.get(question, points_before))
         if points_before not in later:
             yield ChangedPoints(question, points_before, now[question])
+
+
+def has_earlier_points(facts: Facts, student: str, attempt: Attempt) -> bool:
+    """Return True if the release before the latest upgrade has graded this attempt."""
+    return bool(_read_points(list_verdicts(facts, student, attempt, before=facts.release.number)))
+
+
+def find_doubtful_questions(facts: Facts, student: str, attempt: Attempt) -> Iterator[str]:
+    """Yield the answers of an attempt without earlier points that the earlier release may have
+    graded differently, because the upgrade has changed the same question for a classmate.
+    """
+    verdicts = list_verdicts(facts, student, attempt)
+    if not verdicts or has_earlier_points(facts, student, attempt):
+        return
+    changed_questions = _list_changed_questions(facts, len(facts.entries))
+    result, _ = combine_verdicts(verdicts)
+    for question in result.questions:
+        is_answered = any(kind_of(check.fault) is not Kind.UNANSWERED for check in question.checks)
+        if is_answered and question.id in changed_questions:
+            yield question.id
+
+
+@lru_cache(maxsize=1)  # each grade asks, and facts are only ever added
+def _list_changed_questions(facts: Facts, _fact_count: int) -> frozenset[str]:
+    return frozenset(
+        change.question
+        for student in facts.graded_students()
+        for attempt in facts.attempts_of(student)
+        for change in find_changed_points(facts, student, attempt)
+    )
 
 
 def _read_points(verdicts: Sequence[Verdict]) -> dict[str, float]:

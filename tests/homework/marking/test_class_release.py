@@ -134,15 +134,22 @@ def test_an_upgrade_lists_each_changed_point():
     Path("own.md").write_text(TEXT.replace("4 points", "9 points"), encoding="utf-8")
     call("new own.md")
     output = call(f"{GRADE} second --upgrade")
-    assert "the points of 1 student have changed" in output
+    assert "other points to 1 of the 2 students" in output
     assert f"ada: the upgrade from k8sedu {THIS} has changed the checks' points for q2" in output
     assert "from 2 to 0" in call("explain grades.csv ada")
-    assert read_grades() == {"ada": (4, False), "bo": (1, True), "cy": (6, True)}
+    assert read_grades() == {"ada": (4, False), "bo": (1, True), "cy": (6, False)}
+    assert f"cy: the upgrade from k8sedu {THIS} has changed a classmate's points for q2" in output
     assert read_grades(f"grades-{THIS}") == {"ada": (6, True), "bo": (1, True)}
     call("manual settle grades.csv ada --as-is")
     assert read_grades()["ada"] == (4, True)
     call(GRADE)
     assert read_grades()["ada"] == (9, True)
+
+
+def test_an_upgrade_without_grades_claims_no_comparison(monkeypatch):
+    """The earlier release has given no points, so none are known to be the same."""
+    monkeypatch.setattr(k8sedu, "__version__", NEXT)
+    assert "no points can be compared" in call(f"{GRADE} first --upgrade")
 
 
 @pytest.mark.usefixtures("_next_release")

@@ -141,10 +141,7 @@ def test_two_people_grade_half_a_class_each(folder: Path) -> None:
     grade()
     assert points() == {"ada": 36, "bob": 36}
     told = grade("--students", "class.csv")
-    assert (
-        "note on ada: no notebook is in this folder, so the grade of the earlier one is kept"
-        in told
-    )
+    assert "note on ada: no notebook is in this folder, so the earlier one still counts" in told
     assert points() == {"ada": 36, "bob": 36, "eve": 0}
 
 
