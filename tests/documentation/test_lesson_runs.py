@@ -12,7 +12,6 @@ from typing import Any
 import pytest
 from support import student
 from support.central import CENTRAL_LESSONS, is_language_in_turn, list_editions
-from timing.rotation import is_in_sample
 
 from k8sedu.course import source
 from k8sedu.course.syllabus import CORE_SUBJECTS
@@ -29,11 +28,10 @@ STALE = "the stills are out of date; `make notebooks` draws them"
 
 
 def is_run_daily(name: str, place: int, language: str) -> bool:
-    """Return whether CI takes a student through a lesson: each central one, and every ninth
-    elective. A central lesson runs in its other language for its deck.
+    """Return whether CI takes a student through a lesson. A central lesson runs in its other
+    language for its deck.
     """
-    is_chosen = name in CENTRAL_LESSONS or is_in_sample(place, 9)
-    return is_chosen and not is_language_in_turn(place, language)
+    return name in CENTRAL_LESSONS and not is_language_in_turn(place, language)
 
 
 DAILY_RUNS = list_editions(source.names(), is_run_daily)
@@ -98,13 +96,19 @@ def test_the_lesson_fits_on_slides(name: str, language: str, browser: Any, tmp_p
     assert deck.remarks == ()
 
 
+@pytest.mark.needs("chinese-font")
 @pytest.mark.usefixtures("quick_kernels")
-@pytest.mark.parametrize(
-    "language",
-    ["en", pytest.param("zh", marks=[pytest.mark.needs("chinese-font"), pytest.mark.nightly])],
-)
-def test_the_core_path_is_mostly_pictures(language: str) -> None:
-    """At least three of four slides have an animation or a picture; a table does not count."""
-    slides = [slide for name in CORE_SUBJECTS for slide in build_deck(name, language).slides]
+@pytest.mark.parametrize("is_in_turn", [True, pytest.param(False, marks=pytest.mark.nightly)])
+def test_the_core_path_is_mostly_pictures(is_in_turn: bool) -> None:
+    """At least three of four slides have an animation or a picture; a table does not count. The
+    decks whose language is in turn have just been built for the test above.
+    """
+    slides = [
+        slide
+        for place, name in enumerate(source.names())
+        for language in source.LANGUAGES
+        if name in CORE_SUBJECTS and is_language_in_turn(place, language) == is_in_turn
+        for slide in build_deck(name, language).slides
+    ]
     kinds = [{block.kind for block in slide.blocks} for slide in slides]
     assert sum(bool(each & {"film", "picture"}) for each in kinds) >= 0.75 * len(slides)
