@@ -37,7 +37,7 @@ def public_views() -> dict[str, Any]:
         for path in api.modules()
         for name, value in api.members(path).items()
         if inspect.isfunction(value)
-        if name in dir(api.modules()[path])  # a function that a verb replaces is not listed
+        if name != "play" or "workload" in path  # the others repeat the verb of that name
         if re.search(r"(^|_)lab$", name)
         or (
             path.endswith(".views")

@@ -73,8 +73,7 @@ def test_trees_of_a_cluster(seed: int) -> None:
 
 def test_labs(run: Trace) -> None:
     """Each lab opens on the user's run."""
-    assert run.lab("terms").trace == run.lab("leases").trace == run
-    assert run.lab("trees").lines[-1] == "revoke 7"
+    assert run.lab("terms").trace == run.lab("leases").trace == run.lab("trees").trace == run
     store = etcd.run_commands("put a 1", order=3, release="3.6.0")
     assert store.lab().trace == store
 

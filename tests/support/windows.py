@@ -19,7 +19,10 @@ import sys
 import threading
 import warnings
 from collections.abc import Callable
+from contextlib import nullcontext
 from typing import Any
+
+import filelock
 
 MISSING = {
     "os": (
@@ -39,6 +42,8 @@ MISSING_MODULES = ("fcntl", "resource", "pwd", "grp", "termios", "tty", "pty")
 
 def simulate() -> None:
     """Change this process."""
+    # filelock chooses its system calls by `sys.platform`. The tests under Wine try the real lock.
+    filelock.FileLock = lambda *_, **__: nullcontext()
     _select_only_sockets()
     _ignore_signals_while_waiting()
     # As on Windows; the other implementation needs O_NONBLOCK.
