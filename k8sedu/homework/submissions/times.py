@@ -212,7 +212,9 @@ def _parse_written(text: str) -> datetime | None:
     """Return the time in a text that has a day, a month and a year, and nothing else."""
     import dateparser
 
-    return dateparser.parse(text, settings={"STRICT_PARSING": True, "PARSERS": ["absolute-time"]})
+    settings = {"STRICT_PARSING": True, "PARSERS": ["absolute-time"]}
+    time: datetime | None = dateparser.parse(text, settings=settings)
+    return time
 
 
 def has_written_time(text: str) -> bool:
