@@ -85,6 +85,8 @@ def installed_by(lines: Iterable[str]) -> set[str]:
         if requirement.marker and not requirement.marker.evaluate({"extra": parent_extra}):
             continue
         name = canonicalize_name(requirement.name)
+        if name == "rfc3987-syntax":  # requirements/lock.py leaves it out
+            continue
         for extra in ("", *requirement.extras):
             if (name, extra) not in seen:
                 seen.add((name, extra))

@@ -108,7 +108,7 @@ def test_the_notebook_s_own_code_happens_once(shown: Shown) -> None:
     undone.
     """
 
-    def opened() -> docker.Laboratory:
+    def opened():
         laboratory = docker.lab()
         laboratory.do("docker run -d --name web nginx")
         return laboratory
