@@ -71,8 +71,14 @@ CHANGED_PARTS = {
     **dict.fromkeys(("loss", "drop", "drop_next", "delay_message", "transfer"), "messages"),
     **dict.fromkeys(("request", "snapshot", *MEMBERSHIP_CHANGES), "logs"),
 }
-KINDS_OF_ACTIONS = {"stop": "crash", "isolate": "partition"}
-"""The words of a script line that `click` also takes."""
+KINDS_OF_ACTIONS = {
+    "stop": "crash",
+    "isolate": "partition",
+    "join": "add_voter",
+    "learn": "add_learner",
+    "leave": "remove",
+}
+"""The lessons' words for a click → the kind of line that it makes."""
 
 
 @takes("title")
