@@ -359,7 +359,7 @@ def lock_file(path: Path) -> ExitStack:
     from filelock import FileLock
 
     held = ExitStack()
-    # Without `preserve_lock_file`, a marker would stand in for a lock, and outlive a crash.
+    # Without `preserve_lock_file`, a marker file could replace the lock, and outlive a crash.
     lock = FileLock(path, 0, OWNER_ONLY_FILE, thread_local=False, preserve_lock_file=True)
     try:
         held.enter_context(lock)

@@ -1,4 +1,4 @@
-"""Find the release of k8sedu that has handed out a notebook, and tell a student who has another.
+"""Find the release of k8sedu that has handed out a notebook, and warn a student who has another.
 
 `release` writes its version into the metadata. Older notebooks have none, so they are recognized by
 their edition (`editions.txt`), or else count as `UNVERSIONED`.
