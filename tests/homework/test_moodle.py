@@ -96,14 +96,16 @@ def test_personal_deadlines_count_and_a_penalty_is_explained() -> None:
         ("No submission", day(1), "-"),
     ]
     grade_class(rows)
-    grades, comments = zip(*exported(), strict=True)
+    grades, comments = zip(*exported("--reveal"), strict=True)
     assert grades == ("8", "10", "10", "", "0")
     assert comments[:2] == (
         "q1: 10/10; Submitted 48.0 hours late: 80% of the points count.",
         "q1: 10/10",
     )
     write_sheet([*rows[:4], rows[3]], "newer.csv")
-    assert exported("--students newer.csv")[4][0] == ""
+    refusal = call("export moodle grades.csv --students newer.csv", code=1)
+    assert "s3@example.org, s4@example.org can submit until 2099-12-01 18:00" in refusal
+    assert exported("--students newer.csv --reveal")[4][0] == ""
 
 
 def test_an_override_after_grading_is_not_half_applied() -> None:

@@ -16,6 +16,7 @@ import click
 
 from k8sedu.cli.homework.graded import (
     describe_unsettled,
+    expect_deadline_passed,
     expect_unedited_grades,
     open_results,
     quote_word,
@@ -70,6 +71,11 @@ if TYPE_CHECKING:
     is_flag=True,
     help="Export the settled grades, and succeed, although grading is unfinished.",
 )
+@click.option(
+    "--reveal",
+    is_flag=True,
+    help="Export before the last deadline, although the points reveal hidden checks.",
+)
 def command(
     form: str,
     grades: Path,
@@ -85,7 +91,8 @@ def command(
     assignment's column, and you can import the file directly.
 
     An unsettled grade is left as it is on the platform. The command then writes the other grades,
-    says how to settle that one, and exits with status 1.
+    says how to settle that one, and exits with status 1. Before the last deadline, including
+    extensions, nothing is exported without --reveal.
 
     gradescope-autograder creates the archive that lets Gradescope grade by itself. GRADES is then
     an assignment, such as raft, or a table of existing grades to include.
@@ -96,17 +103,11 @@ def command(
         record_platform_rows,
     )
     from k8sedu.homework.assignment import assignment, companion_files
-    from k8sedu.homework.record.store import results_folder
+    from k8sedu.homework.record.deadlines import find_open_deadline
     from k8sedu.homework.reports import export
     from k8sedu.homework.submissions import sources
 
-    # For the autograder, GRADES may name an assignment instead of a table of grades.
-    is_assignment = (
-        grades.suffix == ".ipynb"
-        or (str(grades) in sources.list_built_in_assignments() and not grades.exists())
-        or not results_folder(grades).is_dir()
-    )
-    if form == "gradescope-autograder" and is_assignment:
+    if form == "gradescope-autograder" and _is_assignment(grades):
         source = sources.find(str(grades))
         homework = assignment.load(source)
         outputs().reads(*companion_files.paths_of(homework.notebook, source))
@@ -114,6 +115,8 @@ def command(
         return
     store = open_results(grades, must_be_finished=not options["unfinished"])
     roster = students_of(students, store)
+    deadline = find_open_deadline(store.facts, datetime.now(UTC), roster if students else ())
+    expect_deadline_passed(deadline, "the export", reveal=options["reveal"])
     expect_unedited_grades(grades, store)
     sheet = read_platform_table(form, students or store.class_list, roster)
     record_platform_rows(grades, store, roster if students else (), sheet, options["column"])
@@ -156,6 +159,18 @@ def command(
             f"the export is incomplete: it leaves the grades of {unsettled_names} as they are."
             " Settle them, and export again"
         )
+
+
+def _is_assignment(grades: Path) -> bool:
+    """Return True if GRADES names an assignment instead of a table of grades."""
+    from k8sedu.homework.record.store import results_folder
+    from k8sedu.homework.submissions import sources
+
+    return (
+        grades.suffix == ".ipynb"
+        or (str(grades) in sources.list_built_in_assignments() and not grades.exists())
+        or not results_folder(grades).is_dir()
+    )
 
 
 def _separate_unsettled(

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from k8sedu.cli.homework.graded import open_results
+from k8sedu.cli.homework.graded import expect_deadline_passed, open_results
 from k8sedu.cli.options import OUTPUT_FOLDER, grades_argument, language_option, output_option
 from k8sedu.cli.output import claim, note
 from k8sedu.cli.progress import iterate_with_progress
@@ -16,6 +16,9 @@ from k8sedu.language import plural
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
+
+    from k8sedu.homework.marking.results import Result
+    from k8sedu.homework.record.store import Store
 
 
 @click.command("feedback")
@@ -31,12 +34,25 @@ if TYPE_CHECKING:
 @click.option(
     "--reveal",
     is_flag=True,
-    help="Also show hidden checks and rubrics; use it after the last submission.",
+    help="Also show hidden checks and rubrics, even before the last deadline.",
+)
+@click.option(
+    "--visible-only",
+    is_flag=True,
+    help="Before the last deadline, write pages without the results of hidden checks.",
 )
 def command(
-    grades: Path, output: Path, platform: str | None, language: str | None, reveal: bool
+    grades: Path,
+    output: Path,
+    platform: str | None,
+    language: str | None,
+    reveal: bool,
+    visible_only: bool,
 ) -> None:
     """Write a feedback page for every student in GRADES, the table written by `grade`.
+
+    The pages have the points for hidden checks. Before the last deadline, including extensions,
+    the command therefore needs --visible-only or --reveal.
 
     With --for, upload the archive where you downloaded the submissions: in Canvas with "Re-Upload
     Submissions", in Moodle with "Upload multiple feedback files in a zip".
@@ -51,7 +67,7 @@ def command(
     from k8sedu.outputs.kinds import PAGE
 
     store = open_results(grades, with_answers=True)
-    results = disclosed.until_the_deadline(store.latest(), datetime.now(UTC))
+    results = _select_disclosure(store, reveal=reveal, visible_only=visible_only)
     assignment, other_editions = load_kept(store, results)
     if ungraded := find_ungraded_notebooks(store):
         note(
@@ -61,14 +77,7 @@ def command(
     if not all(result.is_reproducible for result in results):
         note("another release of k8sedu has graded this class, so the pages have no animations")
     simulation_cache.set_cache_parent(store.folder)
-    if not reveal and results and results[0].until:
-        deadline = feedback.format_to_minute(results[0].until)
-        click.echo(
-            "note: the pages contain no points for hidden checks until the last deadline,"
-            f" {deadline}",
-            err=True,
-        )
-    elif not reveal and (questions := disclosed.hidden_mistakes(results)):
+    if not (reveal or visible_only) and (questions := disclosed.hidden_mistakes(results)):
         click.echo(
             f"note: some mistakes in {', '.join(questions)} are shown only with --reveal;"
             " use it after the last submission",
@@ -115,6 +124,26 @@ def command(
         click.echo(
             f"left out: {reason}; without --for, `feedback` also writes their pages", err=True
         )
+
+
+def _select_disclosure(store: Store, *, reveal: bool, visible_only: bool) -> list[Result]:
+    """Return the results for the pages, or raise an error if it is too early for them."""
+    from k8sedu.homework.record.deadlines import find_open_deadline
+    from k8sedu.homework.reports.disclosed import withhold_until
+
+    if reveal and visible_only:
+        raise click.UsageError("--reveal and --visible-only contradict each other; choose one")
+    deadline = find_open_deadline(store.facts, datetime.now(UTC))
+    if not visible_only:
+        safe_way = "add --visible-only to leave them out, "
+        expect_deadline_passed(deadline, "the feedback", reveal=reveal, alternative=safe_way)
+        return store.latest()
+    if deadline is None:
+        raise click.ClickException(
+            "--visible-only withholds hidden checks until the last deadline, but none lies ahead;"
+            " set one with `grade --due`, or omit the option"
+        )
+    return withhold_until(store.latest(), deadline.time)
 
 
 def _write_and_count(files: Iterable[Any], total: int, unit: str) -> int:

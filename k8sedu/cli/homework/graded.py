@@ -20,6 +20,7 @@ from k8sedu.cli.output import claim, note, outputs
 from k8sedu.text.control_characters import one_line
 
 if TYPE_CHECKING:
+    from k8sedu.homework.record.deadlines import LastDeadline
     from k8sedu.homework.record.grades import Grade
     from k8sedu.homework.record.store import Store
     from k8sedu.homework.submissions.students import Student
@@ -84,6 +85,19 @@ def open_results(
     for text in filter(None, notes):
         note(one_line(text))
     return store
+
+
+def expect_deadline_passed(
+    deadline: LastDeadline | None, output: str, *, reveal: bool, alternative: str = ""
+) -> None:
+    """Raise an error if students could use an output to probe the hidden checks by resubmitting."""
+    if deadline and not reveal:
+        raise click.ClickException(
+            f"{deadline}, and {output} would reveal how any hidden checks went; wait for that"
+            f" deadline, {alternative}or add --reveal"
+        )
+    if deadline:
+        note(f"{output} reveals how any hidden checks went, although {deadline}")
 
 
 @contextmanager

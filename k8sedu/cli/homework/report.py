@@ -2,6 +2,7 @@
 understood.
 """
 
+from datetime import UTC, datetime
 from pathlib import Path
 
 import click
@@ -16,14 +17,18 @@ from k8sedu.language import plural
 @grades_argument
 @output_option(OUTPUT_FILE, "Output file; by default, GRADES with the extension .report.html.")
 @language_option("Language of the page; by default, that of the assignment.")
-@click.option("--reveal", is_flag=True, help="Also show hidden checks; use it after the deadline.")
+@click.option(
+    "--reveal", is_flag=True, help="Also show hidden checks, even before the last deadline."
+)
 def command(grades: Path, output: Path | None, language: str | None, reveal: bool) -> None:
     """Write a report about the class in GRADES, without names: for each question the mean, the
     check that most students failed, and the time spent.
     """
     from k8sedu.homework.marking.editions import load_kept
     from k8sedu.homework.marking.unfinished import is_unfinished
+    from k8sedu.homework.record.deadlines import find_open_deadline
     from k8sedu.homework.reports import feedback, report
+    from k8sedu.homework.reports.disclosed import conceal_hidden_checks, withhold_until
     from k8sedu.homework.submissions import sources
     from k8sedu.host.files import write_whole
     from k8sedu.outputs.kinds import PAGE
@@ -49,6 +54,11 @@ def command(grades: Path, output: Path | None, language: str | None, reveal: boo
             "No notebook contains times. To record them, students select Settings, Notebook, Record"
             " timing in JupyterLab."
         )
+    deadline = None if reveal else find_open_deadline(store.facts, datetime.now(UTC))
+    if deadline:
+        note(f"the page counts only the visible checks, because {deadline}")
+        concealed = map(conceal_hidden_checks, withhold_until(results, deadline.time))
+        rows = report.report(assignment, concealed, language=language, editions=other_editions)
     write_whole(
         target,
         report.page(
@@ -56,7 +66,7 @@ def command(grades: Path, output: Path | None, language: str | None, reveal: boo
             rows,
             language=language or assignment.language,
             reveal=reveal,
-            unfinished=is_unfinished(store, results, grades),
+            unfinished=bool(deadline) or is_unfinished(store, results, grades),
         ),
     )
     click.echo(f"{target}: {plural(len(rows), 'question')}")

@@ -3,7 +3,7 @@
 Students who can hand in again could use their feedback to find out what hidden checks test, one
 answer at a time. So there are three steps:
 
-1. Until the last deadline of the class, feedback shows only visible checks and their points.
+1. Until the last deadline of the class, feedback can show only visible checks and their points.
 2. Then it also shows the points for hidden checks, as one sum for each question.
 3. With `reveal`, it shows everything, including the rubrics of written answers.
 
@@ -30,15 +30,9 @@ from k8sedu.homework.marking.results import (
 )
 
 
-def until_the_deadline(results: Iterable[Result], now: datetime) -> list[Result]:
-    """Add the last deadline of the class to the results if that deadline has not passed."""
-    all_results = list(results)
-    last_deadline = max((result.deadline or now for result in all_results), default=now)
-    return (
-        [result._replace(until=last_deadline.isoformat()) for result in all_results]
-        if last_deadline > now
-        else all_results
-    )
+def withhold_until(results: Iterable[Result], deadline: datetime) -> list[Result]:
+    """Mark the results, so that their feedback has nothing about hidden checks but this date."""
+    return [result._replace(until=deadline.isoformat()) for result in results]
 
 
 def hidden_mistakes(results: Iterable[Result]) -> list[str]:
@@ -90,8 +84,6 @@ def _remove_rubric(answer: ManualResult) -> ManualResult:
 
 def visible_part(question: QuestionResult) -> QuestionResult:
     """Return a question's result as if the question had only visible checks."""
-    if question.hand:
-        return question
     visible_checks = [check for check in question.checks if not check.hidden]
     constant_functions = find_constant_functions(
         ObservedAnswer(
@@ -107,6 +99,8 @@ def visible_part(question: QuestionResult) -> QuestionResult:
             checks.append(check._replace(points=check.max, fault="", hint=""))
         else:
             checks.append(check)
+    if question.hand:  # a person's points are for the whole question
+        return question._replace(checks=tuple(checks))
     max_points = question.max - sum(check.max for check in question.checks if check.hidden)
     return question._replace(checks=tuple(checks), max=round(max_points, 2))
 

@@ -138,7 +138,7 @@ def _format_question_tests(question: QuestionResult) -> Iterable[dict[str, Any]]
     """
     hidden_count = 0
     forfeited = []
-    disclosed_checks = visible_part(question._replace(hand=None)).checks
+    disclosed_checks = visible_part(question).checks
     for number, (check, disclosed) in enumerate(
         zip(question.checks, disclosed_checks, strict=True), 1
     ):

@@ -129,13 +129,12 @@ def page(
     """Return the feedback for one student as an HTML page. If `reveal` is set, hidden checks are
     shown like visible ones, and written answers with their rubrics.
     """
-    result = reveal_hidden_checks(result) if reveal else result
+    result = reveal_hidden_checks(result) if reveal else conceal_hidden_checks(result)
     lang = language or assignment.language
     title = f"{title_of(assignment)} · {result.student}"
     questions = {question.id: question for question in assignment.questions}
     with using_language(lang):
         pictures, player = _share_one_player(draw_answers(assignment, result))
-    result = result if reveal else conceal_hidden_checks(result)
     question_results = [question for question in result.questions if question.id in questions]
     given = read_given(assignment, result)
     sections = "".join(

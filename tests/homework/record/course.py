@@ -201,10 +201,10 @@ def points(table="grades.csv"):
     return {row["student"]: float(row["points"]) for row in read_rows(table)}
 
 
-def exported(table="grades.csv"):
+def exported(table="grades.csv", options=""):
     """Return the points that reach the platform."""
     Path("export.csv").unlink(missing_ok=True)
-    call(f"export nbgrader {table} -o export.csv --open-as-zero", None)
+    call(f"export nbgrader {table} -o export.csv --open-as-zero {options}", None)
     rows = read_rows("export.csv") if Path("export.csv").exists() else []
     return {row["student_id"]: float(row["score"]) for row in rows}
 

@@ -227,7 +227,7 @@ def test_a_bonus_without_a_submission_leaves_no_stale_grade():
     Path("book.csv").write_text(f"Last Name,First Name,Username,{column}\nCosta,Cleo,s3,2\n")
     grade("--students book.csv --due 2999-01-01")
     set_points("s3 bonus 2")
-    assert exported() == {"s3": 2}
+    assert exported(options="--reveal") == {"s3": 2}
     set_points("s3 bonus auto")
     grade("--due 2020-01-01")
     call("export blackboard grades.csv")

@@ -1,29 +1,19 @@
 """What feedback shows before the last deadline, after it, and with `reveal`."""
 
 import re
-from datetime import datetime
 
 import pytest
 
-from k8sedu.homework.marking.results import Late, ManualResult
+from k8sedu.homework.marking.results import HandMark, Late, ManualResult
 from k8sedu.homework.reports import feedback, visible
 from k8sedu.homework.reports.disclosed import (
     conceal_hidden_checks,
     hidden_mistakes,
     reveal_hidden_checks,
-    until_the_deadline,
 )
 from tests.homework.conftest import from_text
 from tests.homework.record.course import TEXT
 from tests.homework.record.sample_facts import make_result, noon
-
-
-@pytest.mark.parametrize(("today", "until"), [(3, noon(5).iso), (5, "")])
-def test_the_last_deadline_of_the_class_counts_for_everyone(today, until):
-    """A student with an extension could otherwise ask the others."""
-    results = [make_result(due=due) for due in (noon(2).iso, noon(5).iso, "none")]
-    now = datetime.fromisoformat(noon(today).iso)
-    assert {result.until for result in until_the_deadline(results, now)} == {until}
 
 
 def test_hidden_checks_leave_no_trace_before_the_deadline():
@@ -37,6 +27,17 @@ def test_hidden_checks_leave_no_trace_before_the_deadline():
         )
         assert (shown.points, shown.max) == (6, 6)
         assert shown.questions[0].checks == (odd, even._replace(fault=""))
+
+
+def test_an_override_does_not_uncover_hidden_checks():
+    """Its points are for the whole question, but the visible check keeps its own."""
+    result = make_result(until=noon(5).iso)
+    question = result.questions[0]
+    odd, even = question.checks
+    question = question._replace(checks=(odd._replace(points=0), even), hand=HandMark(7, "oral"))
+    shown = conceal_hidden_checks(result._replace(questions=(question,)))
+    assert (shown.points, shown.max) == (7, 10)
+    assert shown.questions[0].checks == (odd, even._replace(fault=""))
 
 
 @pytest.mark.parametrize(

@@ -70,18 +70,17 @@ def test_until_the_deadline_nothing_is_said_about_hidden_checks(raft_class: Any)
     """Two answers that differ only in hidden checks get the same page, except for the answer. After
     the last deadline, the page has the sum for each question.
     """
-    soon, later = "2026-12-01T18:00:00+00:00", "2026-12-05T18:00:00+00:00"
-    others = Result("bo", "raft", "", "missing", due=later)
+    deadline = datetime(2026, 12, 5, 18, tzinfo=UTC)
     question = "def wins(votes, old, new):\n    return len(votes) > 3  # "
     pages = {}
     for day in (2, 6):
-        now = datetime(2026, 12, day, tzinfo=UTC)
         for answer in ("", "or more"):
-            result = raft_class.mark({"q8": question + answer})._replace(due=soon)
+            result = raft_class.mark({"q8": question + answer})
             if answer:
                 result = result._replace(questions=tuple(map(without_hidden, result.questions)))
-            first, _ = disclosed.until_the_deadline([result, others], now)
-            page = feedback.page(raft_class.assignment, first)
+            if day < deadline.day:
+                (result,) = disclosed.withhold_until([result], deadline)
+            page = feedback.page(raft_class.assignment, result)
             pages[day, answer] = page.replace("# or more", "# ").replace(result.submission, "")
     assert pages[2, ""] == pages[2, "or more"]
     assert "follow after the last deadline (2026-12-05 18:00)" in pages[2, ""]
