@@ -19,16 +19,13 @@ with the same name belongs to the notebook, it is used instead.
 
 import os
 import re
-import shutil
 import sys
-import weakref
 from base64 import b64decode, b64encode
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import chdir, contextmanager, suppress
 from functools import lru_cache
 from itertools import islice
 from pathlib import Path, PurePosixPath
-from tempfile import mkdtemp
 from typing import Any
 from unicodedata import normalize
 from urllib.parse import unquote
@@ -37,6 +34,7 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.external_cells import FILE_STEM
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
 from k8sedu.host.files import write_whole
+from k8sedu.host.temporary import TemporaryFolder
 from k8sedu.language import plural
 
 BYTES_MAX = 10_000_000
@@ -181,7 +179,7 @@ def reachable(notebook: Notebook | None) -> Iterator[None]:
     if notebook is None or not (_has_files(notebook) and _decode_all_files(notebook.content)):
         yield
         return
-    folder = _Folder(notebook.content).name
+    folder = str(_unpack_files(notebook.content).path)
     loaded_modules = {*sys.modules}
     search_path = [*sys.path]
     sys.path.insert(0, folder)
@@ -198,15 +196,11 @@ def reachable(notebook: Notebook | None) -> Iterator[None]:
 
 
 @lru_cache(maxsize=4)
-class _Folder:
-    """A folder with a notebook's files. It is deleted when it leaves the cache, or when this
-    process ends; `TemporaryDirectory` would warn about both.
-    """
-
-    def __init__(self, content: bytes) -> None:
-        self.name = mkdtemp(prefix="k8sedu-")
-        weakref.finalize(self, shutil.rmtree, self.name, ignore_errors=True)
-        write(_decode_all_files(content), Path(self.name))
+def _unpack_files(content: bytes) -> TemporaryFolder:
+    """Return a folder with a notebook's files. It is deleted when it leaves the cache."""
+    folder = TemporaryFolder()
+    write(_decode_all_files(content), folder.path)
+    return folder
 
 
 def localize_paths(cells: Sequence[str], names: Mapping[str, bytes]) -> tuple[str, ...]:

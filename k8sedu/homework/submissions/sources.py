@@ -4,13 +4,11 @@
 'raft.ipynb'
 """
 
-import atexit
-import tempfile
 import zipfile
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from functools import lru_cache
+from functools import cache
 from pathlib import Path
 
 from k8sedu.course.lessons import home
@@ -22,6 +20,7 @@ from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.assignment.released_by import has_current_questions, list_unversioned_editions
 from k8sedu.homework.submissions.kept_notebooks import find_kept_notebook
 from k8sedu.homework.submissions.owners import Owner
+from k8sedu.host.temporary import TemporaryFolder
 
 MAX_SAMPLED_SUBMISSIONS = 9
 """The number of submissions that are checked to find a class's edition."""
@@ -40,20 +39,19 @@ def list_built_in_assignments() -> dict[str, Path]:
     folder = home() / "homework"
     archive = home() / "homework.zip"
     if not folder.is_dir() and archive.is_file():
-        folder = _unpack_assignments(archive)
+        folder = _unpack_assignments(archive).path
     return {path.stem: path for path in sorted(folder.glob("*.ipynb"))}
 
 
-@lru_cache(maxsize=1)
-def _unpack_assignments(archive: Path) -> Path:
+@cache
+def _unpack_assignments(archive: Path) -> TemporaryFolder:
     """Unpack the assignments of an installed package into a folder that is deleted when this
     process ends.
     """
-    folder = tempfile.TemporaryDirectory(prefix="k8sedu-")
-    atexit.register(folder.cleanup)
+    folder = TemporaryFolder()
     with zipfile.ZipFile(archive) as zip_file:
-        zip_file.extractall(folder.name)
-    return Path(folder.name)
+        zip_file.extractall(folder.path)
+    return folder
 
 
 def find(name: str, *, language: str = "en") -> Path:

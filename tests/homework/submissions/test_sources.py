@@ -16,6 +16,7 @@ from k8sedu.homework.reports import trial
 from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.submissions import sources
 from k8sedu.homework.submissions.owners import Owner
+from k8sedu.host.processes import pool
 
 BUILD = runpy.run_path(str(Path(__file__).parents[3] / "hatch_build.py"))
 
@@ -51,6 +52,15 @@ def test_packed_homework_is_read_as_before(installed: Path, tmp_path: Path) -> N
     said = CliRunner().invoke(main, ["homework", "release", "raft", "--student", "ada"])
     assert "1 notebook of raft" in said.output
     assert (tmp_path / "release" / "ada" / "raft.ipynb").is_file()
+
+
+@pytest.mark.usefixtures("installed")
+def test_packed_homework_outlasts_the_workers_of_a_command() -> None:
+    """`grade` forks workers, and a later command in the same process needs the assignments."""
+    path = sources.find("core")
+    with pool(1, fork=True) as workers:
+        assert workers.submit(abs, -1).result() == 1
+    assert sources.find("core") == path
 
 
 def test_students_get_lessons_without_solutions(installed: Path, tmp_path: Path) -> None:
