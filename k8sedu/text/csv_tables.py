@@ -400,4 +400,5 @@ def _fold_column_names(column: Column) -> tuple[str, ...]:
 
 def _is_empty(fields: list[str]) -> bool:
     """Return whether a row is empty: only spaces and dashes, or a code fence copied from a chat."""
-    return not any(field.strip().strip("-–—=:") for field in fields) or fields[0].startswith("```")
+    is_fence = bool(fields) and fields[0].startswith("```") and not any(fields[1:])
+    return is_fence or not any(field.strip().strip("-–—=:") for field in fields)

@@ -27,11 +27,12 @@ from k8sedu.cli.output import claim, note, outputs
 from k8sedu.language import inflect, plural
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     from k8sedu.homework.assignment.assignment import Assignment
     from k8sedu.homework.marking.results import Result
     from k8sedu.homework.record.store import Store
+    from k8sedu.homework.reports.comments import Past
     from k8sedu.homework.reports.sheets import Sheet
     from k8sedu.homework.submissions.students import Student
 
@@ -127,9 +128,8 @@ def command(
         raise click.ClickException(
             f"nothing was exported; first settle the grades of {unsettled_names}"
         )
-    results, unenrolled = export.match_to_class_list(settled_results, roster, store.students())
+    results, recall = _use_listed_ids(store, settled_results, roster)
     export.expect_written_points(results, open_as_zero=options["open_as_zero"])
-    _print_skipped(unenrolled, results, roster)
     results = _drop_pending_students(results, roster if students else (), store)
     results = _scale_to_class_maximum(results, store, scale=options["scale"])
     if form == "gradescope-autograder":
@@ -149,8 +149,8 @@ def command(
     elif form == "gradescope":
         _write_gradescope_results(output or Path("gradescope"), results)
     elif gradebook:
-        _fill_gradebook(gradebook, results, roster, store)
-    elif not _fill_platform_table(form, results, sheet, output, store, options):
+        _fill_gradebook(gradebook, results, roster, store, recall)
+    elif not _fill_platform_table(form, results, sheet, output, store, options, recall):
         _write_new_table(
             output or Path(f"{form}.csv"), form, results, roster, store, options["column"]
         )
@@ -180,13 +180,13 @@ def _separate_unsettled(
     from k8sedu.homework.marking.downloads import find_ungraded_notebooks
     from k8sedu.homework.marking.unfinished import format_students
     from k8sedu.homework.record.conflicts import Remedy
-    from k8sedu.homework.reports.export import match_to_class_list
+    from k8sedu.homework.reports.export import map_to_listed_ids
 
     grades = store.grades()
     results = [grade.result for grade in grades]
-    _, unenrolled = match_to_class_list(results, roster, store.students())
+    listed = map_to_listed_ids(results, roster, store.students())
     # Students who have left the class are not exported anyway.
-    grades = [grade for grade in grades if grade.result.student not in unenrolled]
+    grades = [grade for grade in grades if grade.result.student in listed]
     lines = describe_unsettled(table, store, grades)
     ungraded = find_ungraded_notebooks(store)
     for folder in dict.fromkeys(ungraded.values()):
@@ -203,6 +203,28 @@ def _separate_unsettled(
     unsettled = {*ungraded, *(grade.result.student for grade in grades if grade.result.unsettled)}
     settled = [result for result in results if result.student not in unsettled]
     return settled, format_students(unsettled.union(newcomers))
+
+
+def _use_listed_ids(
+    store: Store, settled: Sequence[Result], roster: Sequence[Student]
+) -> tuple[list[Result], Callable[[str], Past]]:
+    """Return the results with the ids of the class list, and a function that recalls the past of
+    such an id. Print who is not listed.
+    """
+    from k8sedu.homework.reports.comments import recall_past
+    from k8sedu.homework.reports.export import map_to_listed_ids
+
+    # Unsettled students take part, so that no namesake gets their rows.
+    new_ids = map_to_listed_ids(store.latest(), roster, store.students())
+    graded_ids = {new: old for old, new in new_ids.items()}
+    results = [
+        result._replace(student=new_ids[result.student])
+        for result in settled
+        if result.student in new_ids
+    ]
+    unlisted = [result.student for result in settled if result.student not in new_ids]
+    _print_skipped(unlisted, results, roster)
+    return results, lambda student: recall_past(store, graded_ids[student])
 
 
 def _drop_pending_students(
@@ -258,8 +280,8 @@ def _print_skipped(
 
     for name in unenrolled:
         click.echo(
-            f"left out: {name!r} is not in the class list, and a platform may reject the whole file"
-            " because of it",
+            f"left out: {name!r} is not in the class list as a student, and a platform may reject"
+            " the whole file because of it",
             err=True,
         )
     refused_names = [
@@ -331,7 +353,11 @@ def _write_autograder(
 
 
 def _fill_gradebook(
-    url: str, results: Sequence[Result], roster: Sequence[Student], store: Store
+    url: str,
+    results: Sequence[Result],
+    roster: Sequence[Student],
+    store: Store,
+    recall: Callable[[str], Past],
 ) -> None:
     from k8sedu.homework.marking.editions import load_kept
     from k8sedu.homework.reports import export, gradebook
@@ -339,7 +365,9 @@ def _fill_gradebook(
     if store.rule.get("editions"):
         class_edition, _ = load_kept(store, ())
         results = [gradebook.restrict_to_edition(class_edition, result) for result in results]
-    count = gradebook.write(results, url, students=roster, name=export.name_in_nbgrader(store))
+    count = gradebook.write(
+        results, url, students=roster, name=export.name_in_nbgrader(store), recall=recall
+    )
     click.echo(f"{url}: {plural(count, 'submission')}")
 
 
@@ -365,6 +393,7 @@ def _fill_platform_table(
     output: Path | None,
     store: Store,
     options: dict[str, Any],
+    recall: Callable[[str], Past],
 ) -> bool:
     """Fill in the platform's own table if the class list is such a table and contains the
     assignment. Return whether it was filled in.
@@ -391,7 +420,7 @@ def _fill_platform_table(
         )
         return False
     target = output or Path(f"{form}.xls" if sheet.separator == "\t" else f"{form}.csv")
-    rows = sheets.fill_sheet(sheet, results, column)
+    rows = sheets.fill_sheet(sheet, results, column, recall)
     sheets.write(_claim_table(target, rows, store), sheet, rows)
     graded_ids = {
         result.student for result in sheets.match_results_to_sheet(sheet, results).values()
@@ -410,14 +439,23 @@ def _fill_platform_table(
         )
     if count := sheets.count_replaced(sheet, results, column):
         note(f"importing this file changes {plural(count, 'existing grade')} in {form.title()}")
-    for name in sheets.list_preserved_grades(sheet, results, column):
+    excused = sheets.list_excused_students(sheet, results, column)
+    for name, entry in excused.items():
+        click.echo(
+            f"unchanged: {name!r} has {entry} in {form.title()}; to export the points, remove that"
+            " entry there",
+            err=True,
+        )
+    preserved = sheets.list_preserved_grades(sheet, results, column)
+    for name in preserved:
         click.echo(
             f"unchanged: {name!r} has a grade in {form.title()} but no notebook here; to replace"
             " it, use `manual set`",
             err=True,
         )
     heading = sheet.header[column.place]
-    click.echo(f"{target}: {plural(len(graded_ids), 'student')}, in the column {heading!r}")
+    count = len(graded_ids - {*excused, *preserved})
+    click.echo(f"{target}: {plural(count, 'student')}, in the column {heading!r}")
     _warn_about_column_name(form, heading)
     if warning := sheets.warn_of_skipped_rows(sheet):
         click.echo(f"warning: {warning}", err=True)
@@ -473,6 +511,7 @@ def _write_new_table(
     _warn_about_column_name(form, column or store.assignment)
     if form == "moodle":
         note(
-            f"the class list is not a grading worksheet, so {target} is for Grades, Import; for"
-            " Upload grading worksheet, pass that worksheet as --students"
+            f"the class list is not a grading worksheet, so {target} is for Grades, Import, where"
+            " mapping its feedback column replaces existing comments; to keep them, pass the"
+            " worksheet as --students"
         )

@@ -21,7 +21,7 @@ from k8sedu.homework.marking.results import Late, Result
 from k8sedu.homework.submissions.times import attach_zone, read_written, to_iso_date
 from k8sedu.language import Words, plural
 
-PENALTY = Words("Submitted {} hours late: {} of the points count.", "迟交 {} 小时：按 {} 计分。")
+PENALTY = Words("Submitted {} late: {} of the points count.", "迟交 {}：按 {} 计分。")
 
 
 class LateError(K8sEduError, ValueError):
@@ -87,7 +87,22 @@ class LatePolicy(NamedTuple):
 def describe_penalty(result: Result, language: str) -> str:
     """Return a sentence for a student who submitted late, or else an empty string."""
     seconds, factor = result.late
-    return PENALTY.in_(language).format(f"{seconds / 3600:.1f}", f"{factor:.0%}") if seconds else ""
+    delay = describe_delay(seconds).in_(language)
+    return PENALTY.in_(language).format(delay, f"{factor:.0%}") if seconds else ""
+
+
+def describe_delay(seconds: int) -> Words:
+    """Return a delay in minutes, or from one hour on, in tenths of an hour. It is rounded up, so
+    that it agrees with a penalty for a day that has only just begun.
+
+    >>> [describe_delay(seconds).en for seconds in (1, 61, 3599, 86_400, 86_460)]
+    ['1 minute', '2 minutes', '1.0 hours', '24.0 hours', '24.1 hours']
+    """
+    minutes = ceil(seconds / 60)
+    if minutes < 60:
+        return Words(plural(minutes, "minute"), f"{minutes} 分钟")
+    hours = ceil(minutes / 6) / 10
+    return Words(f"{hours:.1f} hours", f"{hours:.1f} 小时")
 
 
 def days_begun(due: datetime, submitted: datetime) -> int:

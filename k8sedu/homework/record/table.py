@@ -5,6 +5,7 @@ import io
 from collections.abc import Iterable, Sequence
 from typing import Any
 
+from k8sedu.homework.marking.late import describe_delay
 from k8sedu.homework.marking.manual_points import describe_overrides
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.submissions.students import Student
@@ -35,10 +36,15 @@ def format_table(results: Iterable[Result], students: Sequence[Student] = ()) ->
     return text.getvalue()
 
 
+def _abbreviate_delay(seconds: int) -> str:
+    number, unit = describe_delay(seconds).en.split()
+    return f"{number} {'h' if unit == 'hours' else 'min'}"
+
+
 def _format_row(result: Result, name: str, questions: list[str]) -> list[Any]:
     points = {question.id: question.points for question in result.questions}
     late = (
-        f"{result.late.seconds / 3600:.1f} h, {result.late.factor:.0%}"
+        f"{_abbreviate_delay(result.late.seconds)}, {result.late.factor:.0%}"
         if result.late.seconds
         else ""
     )

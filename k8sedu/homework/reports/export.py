@@ -14,7 +14,7 @@ import csv
 import io
 import json
 import os
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime, tzinfo
 from pathlib import Path
@@ -32,7 +32,7 @@ from k8sedu.homework.marking.results import (
 )
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports.disclosed import visible_part
-from k8sedu.homework.submissions.students import Directory, Student
+from k8sedu.homework.submissions.students import ACCOUNTS, Directory, Student
 from k8sedu.homework.tables.written_tables import escape_formula
 
 ALL_OR_NONE = "counts only if all checks of the question pass"
@@ -53,28 +53,54 @@ def expect_written_points(results: Iterable[Result], *, open_as_zero: bool) -> N
         )
 
 
-def match_to_class_list(
+def map_to_listed_ids(
     results: Iterable[Result], students: Sequence[Student], before: Iterable[Student] = ()
-) -> tuple[list[Result], list[str]]:
-    """Return the results of the students on the class list, with the ids used there, and the other
-    students with results. Without a list, return all results.
+) -> dict[str, str]:
+    """Map the graded students who are on a class list to their ids there. Without a list, all keep
+    their ids.
 
     `before` is the class list used for grading. A later export of the list may have different
-    columns, and therefore different ids.
+    columns, and therefore different ids. A row gets only one result, so that a namesake who has
+    left the class cannot replace a student's grade.
+
+    Raises:
+        ExportError: two results fit a row equally well.
     """
+    if not students:
+        return {result.student: result.student for result in results}
     directory = Directory(students)
-    listed_results = []
-    unlisted_ids = []
     earlier = {student.id: student for student in before}
-    for result in results:
-        student = directory.find(result.student) or directory.find_same_student(
-            earlier.get(result.student)
+    claims: dict[str, list[str]] = {}
+    for name in (result.student for result in results):
+        if student := directory.find(name) or directory.find_same_student(earlier.get(name)):
+            claims.setdefault(student.id, []).append(name)
+    return {
+        _choose_claimant(student, claims[student.id], earlier): student.id
+        for student in students
+        if student.id in claims
+    }
+
+
+def _choose_claimant(student: Student, names: Sequence[str], earlier: Mapping[str, Student]) -> str:
+    """Return the graded student who has the row's id, or else shares another id with it."""
+    if student.id in names:
+        return student.id
+    ids = _collect_ids(student)
+    sharing = [name for name in names if ids & _collect_ids(earlier.get(name, Student(name)))]
+    best, *rivals = sharing or names
+    if rivals:
+        raise ExportError(
+            f"the row of {student.id!r} fits both {best!r} and {rivals[0]!r}; pass a class list"
+            " that has the ids with which they were graded"
         )
-        if student or not students:
-            listed_results.append(result._replace(student=student.id) if student else result)
-        else:
-            unlisted_ids.append(result.student)
-    return listed_results, unlisted_ids
+    return best
+
+
+def _collect_ids(student: Student) -> set[str]:
+    others = (
+        f"{kind} {value}" if kind in ACCOUNTS else value for kind, value in student.others.items()
+    )
+    return {name.casefold() for name in (student.id, student.email, *others) if name}
 
 
 def apply_later_deadlines(
@@ -256,16 +282,25 @@ def comment(result: Result) -> str:
     """Return the marks for each question, the graders' comments and other notes for the student, in
     one line.
     """
-    parts = ", ".join(
+    return "; ".join([format_scores(result), *list_comments(result)])
+
+
+def format_scores(result: Result) -> str:
+    """Return the points for each question."""
+    return ", ".join(
         f"{question.id}: {question.points:g}/{question.max:g}" for question in result.questions
     )
+
+
+def list_comments(result: Result) -> list[str]:
+    """Return the graders' comments on written answers, and the other notes for the student."""
     comments = (
         f"{answer.id}: {' '.join(answer.comment.split())}"
         for question in result.questions
         for answer in question.manual
         if answer.comment
     )
-    return "; ".join([parts, *comments, *_list_explanations(result)])
+    return [*comments, *_list_explanations(result)]
 
 
 def _list_explanations(result: Result) -> list[str]:

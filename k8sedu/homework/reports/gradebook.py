@@ -3,26 +3,33 @@
 Left out: the points of single checks, because nbgrader stores points per cell.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.marking.results import HandMark, QuestionResult, Result
+from k8sedu.homework.reports.comments import Past, update_paragraph
 from k8sedu.homework.reports.export import ExportError
 from k8sedu.homework.submissions.roster import Student
 from k8sedu.host.installing import install_hint_for_extra
 
 
 def write(
-    results: Iterable[Result], url: str, *, students: Sequence[Student] = (), name: str = ""
+    results: Iterable[Result],
+    url: str,
+    *,
+    students: Sequence[Student] = (),
+    name: str = "",
+    recall: Callable[[str], Past] = lambda _: Past(),
 ) -> int:
     """Write the points and comments for each cell into the nbgrader gradebook at a path or a URL.
     Return the number of students. Names and addresses that the gradebook already has stay as they
-    are.
+    are, and so do comments that a teacher has written there.
 
     The assignment must already exist there: `nbgrader generate_assignment` creates it from the same
-    notebook. `name` is its name there; by default, that of the notebook.
+    notebook. `name` is its name there; by default, that of the notebook. `recall` returns what
+    earlier exports may have said about a student.
 
     Raises:
         ExportError: nbgrader is not installed, or lacks the gradebook, the assignment or a cell.
@@ -46,7 +53,9 @@ def write(
         for result in results:
             student = students_by_id.get(result.student, Student(result.student))
             try:
-                _write_result(book, result, student, name or result.assignment)
+                _write_result(
+                    book, result, student, name or result.assignment, recall(result.student)
+                )
             except MissingEntry as error:
                 problem = (
                     f"nbgrader's gradebook lacks a part of {name or result.assignment!r}"
@@ -71,7 +80,7 @@ def restrict_to_edition(assignment: Assignment, result: Result) -> Result:
     return restricted._replace(bonus=HandMark(round(extra, 2), ""))
 
 
-def _write_result(book: Any, result: Result, student: Student, name: str) -> None:
+def _write_result(book: Any, result: Result, student: Student, name: str, past: Past) -> None:
     entry = book.update_or_create_student(result.student)
     if not (entry.first_name or entry.last_name):
         first, _, last = student.name.rpartition(" ")
@@ -93,7 +102,9 @@ def _write_result(book: Any, result: Result, student: Student, name: str) -> Non
         for answer in question.manual:
             if answer.comment:
                 note = book.find_comment(answer.id, result.assignment, name, result.student)
-                note.manual_comment = answer.comment
+                note.manual_comment = update_paragraph(
+                    note.manual_comment or "", answer.comment, past
+                )
     notebook = book.find_submission_notebook(result.assignment, name, result.student)
     notebook.late_submission_penalty = round(result.raw + result.extra - result.points, 2)
     book.db.commit()

@@ -19,7 +19,7 @@ from k8sedu.outputs.kinds import PAGE, Kind, form, member, members
 from k8sedu.text.decoding import decode_unicode
 
 SCORES = re.compile(r"[\w-]+: -?[\d.]+/[\d.]+")
-"""Matches the start of the comment that an export gives each student."""
+"""Matches the start of the line that an export gives each student."""
 
 
 def _is_draft(data: bytes) -> bool:
@@ -152,7 +152,7 @@ def _is_earlier_version(old: Sequence[str], new: Sequence[str], marks: Collectio
     if len(old) != len(new):
         return False
     return all(
-        before == after or SCORES.match(before) or _parse_number(before) in marks
+        before == after or SCORES.search(before) or _parse_number(before) in marks
         for before, after in zip(old, new, strict=True)
     )
 

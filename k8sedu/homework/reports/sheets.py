@@ -20,14 +20,15 @@ Left out: Moodle's scales, which consist of words instead of numbers. They are r
 import csv
 import re
 from collections import UserString
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.reports.column_names import is_named_in, is_same_name
-from k8sedu.homework.reports.export import ExportError, as_csv, comment
+from k8sedu.homework.reports.comments import Past, update_comment
+from k8sedu.homework.reports.export import ExportError, as_csv
 from k8sedu.homework.submissions.class_columns import CANVAS, COLUMNS
 from k8sedu.homework.submissions.class_list import open_class_table, read_class
 from k8sedu.homework.submissions.students import Directory, Student
@@ -330,15 +331,25 @@ def _parse_number(cell: str) -> float:
 # -- filling in ------------------------------------------------------------------------------------
 
 
-def fill_sheet(sheet: Sheet, results: Iterable[Result], grade_column: Target) -> list[list[str]]:
+def fill_sheet(
+    sheet: Sheet,
+    results: Iterable[Result],
+    grade_column: Target,
+    recall: Callable[[str], Past] = lambda _: Past(),
+) -> list[list[str]]:
     """Return the rows to import: the students with the platform's ids, and their marks in the
-    assignment's column.
+    assignment's column. `recall` returns what earlier exports may have said about a student.
     """
     marks = match_results_to_sheet(sheet, results)
-    rows = [
-        _fill_row(sheet, cells, marks.get(student.id) if student else None, grade_column)
-        for student, cells in sheet.rows
-    ]
+    comments = sheet.layout.comments if sheet.layout else None
+    rows = []
+    for student, cells in sheet.rows:
+        result = marks.get(student.id) if student else None
+        row = _fill_row(sheet, cells, result, grade_column)
+        if comments and result and row is not cells:
+            past = recall(result.student) if cells[comments].strip() else Past()
+            row[comments] = update_comment(cells[comments], result, past)
+        rows.append(row)
     columns = _select_columns(sheet, grade_column.place)
     return [[cells[index] for index in columns] for cells in [sheet.header, *rows]]
 
@@ -355,6 +366,17 @@ def list_preserved_grades(
         for student, cells in sheet.rows
         if student and _keeps_platform_grade(cells, marks.get(student.id), grade_column)
     ]
+
+
+def list_excused_students(
+    sheet: Sheet, results: Iterable[Result], grade_column: Target
+) -> dict[str, str]:
+    """Map the students whose points are not written to the platform's entry that excuses them."""
+    marks = match_results_to_sheet(sheet, results)
+    entries = {
+        student.id: cells[grade_column.place].strip() for student, cells in sheet.rows if student
+    }
+    return {name: entry for name, entry in entries.items() if name in marks and entry in EXCUSED}
 
 
 def count_replaced(sheet: Sheet, results: Iterable[Result], to: Target) -> int:
@@ -424,8 +446,6 @@ def _fill_row(
     if layout := sheet.layout:
         # Moodle ignores a row with more than the maximum.
         points = min(points, grade_column.possible or points)
-        if layout.comments:
-            new_cells[layout.comments] = comment(result)
         if layout.graded:
             new_cells[layout.graded] = _convert_grading_time(cells[layout.graded])
     new_cells[grade_column.place] = f"{round(points, 2):g}".replace(".", sheet.point)
@@ -458,6 +478,14 @@ def warn_of_skipped_rows(sheet: Sheet) -> str:
     return ""
 
 
+def _list_comment_columns(sheet: Sheet, header: Sequence[str]) -> Sequence[int]:
+    """Return the exported columns with teachers' comments. Blackboard's follow the grade."""
+    if sheet.layout:
+        return [sheet.layout.comments] if sheet.layout.comments else []
+    graded = [index for index, name in enumerate(header) if name in assignments(sheet).values()]
+    return range(max(graded, default=len(header)) + 1, len(header))
+
+
 def write(path: Path, sheet: Sheet, rows: list[list[str]]) -> None:
     """Write the rows in the platform's format: Blackboard's tab-separated tables are in UTF-16, all
     others are comma-separated.
@@ -465,9 +493,15 @@ def write(path: Path, sheet: Sheet, rows: list[list[str]]) -> None:
     Canvas's tables with separate first and last names get no byte-order mark: Canvas would read it
     as part of the first header, and not recognize that header.
     """
-    # `as_csv` escapes any `str` that begins with a minus sign, which would alter a negative grade.
+    # `as_csv` escapes any `str` that begins with a sign, which would alter a negative grade, and a
+    # teacher's comment such as "+1 for style".
+    comments = _list_comment_columns(sheet, rows[0])
     cells = [
-        [UserString(cell) if _NEGATIVE.fullmatch(cell) else cell for cell in row] for row in rows
+        [
+            UserString(cell) if index in comments or _NEGATIVE.fullmatch(cell) else cell
+            for index, cell in enumerate(row)
+        ]
+        for row in rows
     ]
     is_text = path.suffix.lower() != ".xlsx"
     if is_text and sheet.form == "blackboard" and sheet.separator == "\t":

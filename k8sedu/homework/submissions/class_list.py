@@ -18,7 +18,7 @@ Left out: lists on several sheets.
 import csv
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import takewhile
 from pathlib import Path
@@ -32,14 +32,24 @@ from k8sedu.homework.submissions.class_columns import (
 )
 from k8sedu.homework.submissions.class_rows import (
     EMPTY,
+    MISSING,
     convert_canvas_row,
     find_skip_reason,
     full_name,
+    has_generated_login,
     is_count,
+    list_ids,
     parse_student,
+    plain_id,
 )
-from k8sedu.homework.submissions.students import RosterError, Student, file_name
-from k8sedu.homework.submissions.times import USE_ENGLISH, has_written_time, read_written
+from k8sedu.homework.submissions.students import NAME, RosterError, Student, file_name
+from k8sedu.homework.submissions.times import (
+    USE_ENGLISH,
+    has_written_time,
+    is_ambiguous,
+    read_written,
+    settle_date_order,
+)
 from k8sedu.homework.submissions.worksheet import Worksheet, read_worksheet
 from k8sedu.homework.tables.headers import add_header_aliases
 from k8sedu.homework.tables.saved_tables import Saved, read_saved
@@ -63,6 +73,8 @@ DATED = re.compile(r"\s.*\d|\d.*\s|[:：#*]")
 """Matches text that cannot be a name, because it contains a digit and a space, or a `:`, `#` or
 `*`.
 """
+_PLAIN_ID = re.compile(r"[A-Za-z]*[0-9][A-Za-z0-9]*|\S+@\S+")
+"""Matches a number, a login with a digit, or an email address."""
 _IS_NAME = re.compile(r"[^\d@]*[ ,\u4e00-\u9fff][^\d@]*|[^\W\d_a-z][^\W\d_A-Z]+")
 """Matches a name in the column `Student`: several words, or one word with a capital letter."""
 
@@ -110,6 +122,9 @@ def read_class(path: Path) -> ClassList:
         notes.append(f"{path.name} has only names, so they are used as the students' ids")
     rows = dict(_read_rows(table))
     remarks = _find_remarks(saved, table, rows)
+    generated = [line for line, row in rows.items() if has_generated_login(row)]
+    if len(generated) == 1:  # a course has one Student View, so several such logins are real
+        remarks[generated[0]] = EMPTY
     for line, row in rows.items():
         where = f"{path.name}, line {line}"
         skip_reason = find_skip_reason(row) or remarks.get(line, "")
@@ -120,6 +135,7 @@ def read_class(path: Path) -> ClassList:
     if not students_by_line:
         raise RosterError(f"{path.name} contains no students; it needs one row per student")
     students_by_line = _replace_row_numbers(students_by_line)
+    students_by_line = _settle_deadlines(students_by_line)
     _expect_unique_ids(path, students_by_line)
     notes += _warn_of_lost_zeros(path, students_by_line)
     notes += _warn_of_lost_letters(path, students_by_line)
@@ -138,8 +154,13 @@ def _read_rows(table: Table) -> Iterator[tuple[int, Row]]:
         if isinstance(row, CellError):
             raise RosterError(f"{table.where}, line {line}: {row}")
         rows[line] = convert_canvas_row(row) if table.columns == CANVAS else row
-    rows = _clear_placeholders(rows)
     headers = set(map(fold_word, table.header))
+    if table.columns != CANVAS and "student" in headers and _are_names(list(rows.values())):
+        rows = {
+            line: row | {"student": row["identifier"], "name": row["student"]}
+            for line, row in rows.items()
+        }
+    rows = _clear_placeholders(rows)
     if table.columns in (FULL_NAME_COLUMNS, SPLIT_NAME_COLUMNS):
         yield from (
             (line, row | {"student": file_name(_put_first_name_first(full_name(row)))})
@@ -147,11 +168,6 @@ def _read_rows(table: Table) -> Iterator[tuple[int, Row]]:
         )
     elif "githubusername" in headers and headers & {"identifier", "rosteridentifier"}:
         yield from ((line, _convert_classroom_row(row)) for line, row in rows.items())
-    elif table.columns != CANVAS and "student" in headers and _are_names(list(rows.values())):
-        yield from (
-            (line, row | {"student": row["identifier"], "name": row["student"]})
-            for line, row in rows.items()
-        )
     elif table.columns != CANVAS and "id" in headers and "student" not in headers:
         # The column ID may hold another program's internal number, so prefer the student number.
         yield from (
@@ -200,30 +216,58 @@ def _are_names(rows: Sequence[Row]) -> bool:
     has_ids = any(
         row["number"] or row["account"] or row["identifier"] or "@" in row["email"] for row in rows
     )
-    return (
-        has_ids
-        and not any(map(full_name, rows))
-        and all(_IS_NAME.fullmatch(row["student"]) for row in rows if row["student"])
+    cells = [row["student"] for row in rows if row["student"]]
+    # One unusual name must not turn the others into ids.
+    has_full_names = 2 * sum(" " in cell and not DATED.search(cell) for cell in cells) >= len(cells)
+    has_no_id = all(
+        _IS_NAME.fullmatch(cell) or not NAME.fullmatch(plain_id(cell)) for cell in cells
     )
+    return has_ids and not any(map(full_name, rows)) and (has_full_names or has_no_id)
 
 
 def _find_remarks(saved: Saved, table: Table, rows: Mapping[int, Row]) -> dict[int, str]:
     """Return the lines with a remark or a total that could be mistaken for a student."""
     cells_by_line = _split_lines(saved, table)
     remarks = _find_trailing_remarks(list(cells_by_line.items()))
-    remarks |= {number: cells[0] for number, cells in cells_by_line.items() if is_count(cells)}
-    has_names = any(map(full_name, rows.values()))
-    ids_have_spaces = any(" " in row["student"] for row in rows.values() if full_name(row))
-    is_below_list = False
     for line, row in rows.items():
-        is_below_list = is_below_list or line in remarks or find_skip_reason(row) not in ("", EMPTY)
-        lacks_name = has_names and not full_name(row)
-        is_heading = " " in row["student"] and not ids_have_spaces  # for example, Group A
-        if lacks_name and (is_below_list or is_heading):
-            remarks[line] = next(filter(None, row.values()), "")
+        known_cells = [cell for cell in row.values() if cell and cell not in MISSING]
+        if line in cells_by_line and (is_count(cells_by_line[line]) or is_count(known_cells)):
+            remarks[line] = cells_by_line[line][0]
+    named_rows = [row for line, row in rows.items() if full_name(row) and line not in remarks]
+    usual_shapes = {_reduce_to_shape(cell) for row in named_rows for cell in list_ids(row)}
+    is_below_list = False
+    student_count = 0
+    for line, row in rows.items():
+        is_heading = " " in row["student"]  # for example, Group A
+        if named_rows and not full_name(row) and (is_below_list or is_heading):
+            remarks.setdefault(line, next(filter(None, row.values()), ""))
+        if any(_is_id(cell, usual_shapes, student_count) for cell in list_ids(row)):
+            remarks.pop(line, None)
+        is_below_list = is_below_list or (line in remarks and student_count > 0)
+        student_count += not (line in remarks or find_skip_reason(row))
     return {
         line: f"{text[:60]!r} is not a student and was skipped" for line, text in remarks.items()
     }
+
+
+def _is_id(cell: str, usual_shapes: Collection[str], student_count: int) -> bool:
+    """Return True if a cell in a column of ids surely is one, rather than a part of a remark or the
+    number of the students above it.
+    """
+    if is_count([cell]) or cell == str(student_count):
+        return False
+    return _reduce_to_shape(cell) in usual_shapes or _PLAIN_ID.fullmatch(cell) is not None
+
+
+def _reduce_to_shape(text: str) -> str:
+    """Return a text with one symbol for each run of digits, small letters or capitals.
+
+    >>> _reduce_to_shape("Ada-0012"), _reduce_to_shape("bob")
+    ('Aa-0', 'a')
+    """
+    for run, symbol in (("[0-9]+", "0"), ("[a-z]+", "a"), ("[A-Z]+", "A")):
+        text = re.sub(run, symbol, text)
+    return text
 
 
 def _split_lines(saved: Saved, table: Table) -> dict[int, list[str]]:
@@ -294,7 +338,14 @@ def _warn_of_lost_letters(path: Path, students_by_line: Mapping[int, Student]) -
 def _warn_of_lost_dates(
     path: Path, saved: Saved, students_by_line: Mapping[int, Student]
 ) -> Iterator[str]:
-    """Warn if a worksheet of Moodle has dates that cannot be located or read."""
+    """Warn of an ambiguous deadline, and of Moodle's dates if they cannot be located or read."""
+    for line, student in students_by_line.items():
+        if is_ambiguous(student.due):
+            yield (
+                f"{path.name}, line {line}: the day or the month may come first in {student.due!r},"
+                " so `grade` cannot use it; write the year first, as in 2026-12-01 18:00"
+            )
+            break
     participants = [student for student in students_by_line.values() if "Moodle" in student.others]
     if participants and has_written_time(saved.text) and read_worksheet(saved) is None:
         yield (
@@ -322,6 +373,15 @@ def _replace_row_numbers(students_by_line: dict[int, Student]) -> dict[int, Stud
     return {
         line: student._replace(id=better_id)
         for (line, student), better_id in zip(students_by_line.items(), better_ids, strict=True)
+    }
+
+
+def _settle_deadlines(students_by_line: Mapping[int, Student]) -> dict[int, Student]:
+    """Read all deadlines with the order of day and month that some of them show."""
+    dates = settle_date_order([student.due for student in students_by_line.values()])
+    return {
+        line: student._replace(due=date)
+        for (line, student), date in zip(students_by_line.items(), dates, strict=True)
     }
 
 

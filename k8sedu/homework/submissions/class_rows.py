@@ -2,8 +2,9 @@
 a student.
 
 A student's id is the first of these that the row contains: the column `student`, a student number,
-a login, or an email address. Rows without a student are skipped, such as a total, the possible
-points, Canvas's test student, a teaching assistant, or a remark below the students.
+a login, or an email address. A row with an id is a student, whatever its name, unless its role or
+its login shows that the person teaches the course. Rows without one are skipped if they contain a
+total, the possible points, or a remark below the students.
 
 Source: instructure/canvas-lms, lib/gradebook_exporter.rb; Moodle's language packs; Gradescope,
 "Adding students".
@@ -21,13 +22,12 @@ from k8sedu.homework.submissions.students import (
     check_student_id,
 )
 from k8sedu.homework.submissions.times import has_written_time
+from k8sedu.homework.tables.written_tables import as_written
 from k8sedu.text.csv_tables import Row, is_sum
 from k8sedu.text.spelling import fold_word
 
-NON_STUDENT_NAMES = frozenset({"", "pointspossible", "studenttest", "teststudent"})
-"""Names in Canvas's table that are not students."""
-TEST_LOGIN = re.compile(r"[0-9a-f]{40}")
-"""The login of Canvas's test student, whose name depends on the language."""
+CANVAS_HEADINGS = frozenset({"", "pointspossible"})
+"""The first cells of the rows that Canvas puts above the students."""
 PREVIEW = "_previewuser"
 """Suffix of the login with which a teacher views a Blackboard course as a student."""
 _STAFF = re.compile(
@@ -99,16 +99,29 @@ def _is_from_canvas(row: Row) -> bool:
     return "account id" in row
 
 
+def has_generated_login(row: Row) -> bool:
+    """Return True if a row has the ids that Canvas gives the account behind its Student View: a
+    random login, and no student number. Its name depends on the language.
+    """
+    is_random = re.fullmatch(r"[0-9a-f]{40}", row.get("account", "")) is not None
+    return _is_from_canvas(row) and is_random and not row["number"]
+
+
+def list_ids(row: Row) -> list[str]:
+    """Return the distinct cells of a row that could identify a student."""
+    columns = ("student", "number", "account", "email", "identifier", "account id")
+    cells = dict.fromkeys(row.get(column, "") for column in columns)
+    return [cell for cell in cells if cell and cell not in MISSING]
+
+
 def find_skip_reason(row: Row) -> str:
     """Return why a row is skipped, such as a missing student or a person who does not hand in.
     Return an empty string for a student.
     """
     account = row.get("account", "")
-    if _is_from_canvas(row) and (
-        fold_word(full_name(row)) in NON_STUDENT_NAMES or TEST_LOGIN.fullmatch(account)
-    ):
-        return EMPTY
-    if _is_from_canvas(row) and not (row["account id"] or row["number"] or account):
+    if _is_from_canvas(row) and not list_ids(row):
+        if fold_word(full_name(row)) in CANVAS_HEADINGS:
+            return EMPTY
         return f"{full_name(row)!r} has no number in Canvas and was skipped"
     role = row.get("role", "")
     if role and all(_STAFF.search(part) and not _LEARNER.search(part) for part in role.split(",")):
@@ -118,8 +131,6 @@ def find_skip_reason(row: Row) -> str:
     cells = [
         value for name, value in row.items() if value and name != "role" and value not in MISSING
     ]
-    if is_count(cells):
-        return f"{cells[0]!r} is not a student and was skipped"
     return "" if cells else EMPTY
 
 
@@ -274,4 +285,4 @@ def _clean_name(cell: str) -> str:
     """Return a name with single spaces and without HTML characters; empty if a formula has
     failed.
     """
-    return "" if FAULT.fullmatch(cell) or cell.startswith("=") else " ".join(unescape(cell).split())
+    return "" if FAULT.fullmatch(cell) else " ".join(unescape(as_written(cell)).split())

@@ -9,8 +9,10 @@ IANA time zone database.
 """
 
 import re
+from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta, timezone, tzinfo
 from functools import lru_cache
+from typing import Literal
 from zoneinfo import ZoneInfo
 
 from k8sedu.errors import K8sEduError
@@ -52,6 +54,8 @@ _DATE_PATTERNS = (
 The group `first` is the day, and `second` the month, except in an American 12/31/2026. `sign` is
 the separator, and `half` is the A or P of AM or PM.
 """
+type Order = Literal["day first", "month first"]
+_BOTH_ORDERS: tuple[Order, ...] = ("day first", "month first")
 _SPREADSHEET_EPOCH = datetime(1899, 12, 30)
 _MINUTES_PER_DAY = 1440
 _SERIAL = re.compile(r"[45]\d{4}(?:\.\d+)?")
@@ -147,9 +151,40 @@ def _parse_zone(name: str, moment: datetime, zone: tzinfo | None) -> tzinfo:
     return zone_of(name)
 
 
-def to_iso_date(text: str) -> str:
+def settle_date_order(texts: Sequence[str]) -> list[str]:
+    """Convert the ambiguous dates in a column, if its other dates agree on whether the day or the
+    month comes first.
+
+    >>> settle_date_order(["03/02/2027 18:00", "14/02/2027", ""])
+    ['2027-02-03T18:00', '14/02/2027', '']
+    """
+    orders = {_find_orders(text) for text in texts} - {(), _BOTH_ORDERS}
+    if len(orders) != 1:
+        return list(texts)
+    ((order,),) = orders
+    return [to_iso_date(text, order) if is_ambiguous(text) else text for text in texts]
+
+
+def is_ambiguous(text: str) -> bool:
+    """Return True for a date such as 03/02/2027, which is in February or in March."""
+    return _find_orders(text) == _BOTH_ORDERS
+
+
+def _find_orders(text: str) -> tuple[Order, ...]:
+    """Return the possible orders of a date with slashes; none if the order makes no difference.
+    Only a number above 12 shows which one is the day.
+    """
+    date = _NUMERIC_YEAR_LAST.fullmatch(text.strip())
+    if date is None or date["sign"] != "/" or int(date["first"]) == int(date["second"]):
+        return ()
+    if int(date["first"]) > 12:
+        return ("day first",)
+    return ("month first",) if int(date["second"]) > 12 else _BOTH_ORDERS
+
+
+def to_iso_date(text: str, order: Order | None = None) -> str:
     """Convert a date written by people or spreadsheets to ISO 8601 order. A text that is not a
-    date, or is ambiguous, is returned unchanged.
+    date is returned unchanged, and so is an ambiguous one without an `order`.
 
     >>> [
     ...     to_iso_date(text)
@@ -183,11 +218,11 @@ def to_iso_date(text: str) -> str:
     year = int(date["year"])
     day = int(date["first"])
     month = int(date["second"]) if date["second"].isdecimal() else _parse_month(date["second"])
-    # With slashes, the month may come first. Only a number above 12 shows which one is the day.
-    if date.re is _NUMERIC_YEAR_LAST and date["sign"] == "/" and day != month:
-        if max(day, month) <= 12:
-            return text
-        month, day = sorted((day, month))
+    orders = (order,) if order else _find_orders(text)
+    if orders == _BOTH_ORDERS:
+        return text
+    if orders == ("month first",):
+        day, month = month, day
     iso_date = f"{year:04}-{month:02}-{day:02}"
     return f"{iso_date}T{_parse_hour(date):02}{date['time']}" if date["time"] else iso_date
 

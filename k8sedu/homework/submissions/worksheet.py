@@ -193,6 +193,8 @@ def _build_layout(header: Sequence[str], columns: Columns, identifier: int, maxi
     details = range(identifier + 1, grade - marker_count)
     # A login can be an address, too, but it comes first.
     emails = [index for index in details if "@" in "".join(columns[index])]
+    if emails[:1] == [identifier + 1] and not all("@" in cell[1:] for cell in columns[emails[0]]):
+        del emails[0]  # the names, of which one has this sign
     email = max(
         reversed(emails), key=lambda index: "".join(columns[index]).count("@"), default=None
     )

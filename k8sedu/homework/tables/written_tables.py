@@ -20,8 +20,8 @@ _PLAIN_NUMBER = re.compile(r"-?(?:0|[1-9]\d{0,13})(?:\.\d+)?")
 """Matches a number that a spreadsheet keeps unchanged. Longer numbers lose digits, and others lose
 their leading zeros.
 """
-TEXTS = ("student", "name", "username", "email", "comment", "answer")
-"""Columns that contain text, even if it consists only of digits."""
+TEXTS = re.compile(r"(?i)student|.*name|email|comment|answer")
+"""Matches the columns that contain text, even if it consists only of digits."""
 _CONTROL_CHARACTERS = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")
 """Matches characters that no workbook can contain."""
 _MONTH = r"(?:jan|feb|m[aä]r|apr|ma[yi]|jun|jul|aug|sep|o[ck]t|nov|de[cz])[a-zä]*"
@@ -66,7 +66,7 @@ def _build_workbook(text: str) -> bytes:
         for column, (name, value) in enumerate(zip(header, row, strict=True), 1):
             cell = sheet.cell(row_number, column)
             content = as_written(value)
-            if _PLAIN_NUMBER.fullmatch(content) and name not in TEXTS:
+            if _PLAIN_NUMBER.fullmatch(content) and not TEXTS.fullmatch(name):
                 cell.value = float(content)
             else:
                 cell.value = _CONTROL_CHARACTERS.sub("", content)

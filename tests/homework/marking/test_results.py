@@ -134,9 +134,9 @@ def test_an_export_knows_people_as_the_platform_does(ada: Result) -> None:
             others={"Canvas": "12345", "SIS User ID": "007", "SIS Login ID": "ada"},
         ),
     )
-    known, strangers = export.match_to_class_list([ada, ada._replace(student="solution")], students)
-    assert ([result.student for result in known], strangers) == (["ada"], ["solution"])
-    row = list(csv.reader(io.StringIO(export.canvas(known, students))))[2]
+    results = [ada, ada._replace(student="solution")]
+    assert export.map_to_listed_ids(results, students) == {"ada": "ada"}
+    row = list(csv.reader(io.StringIO(export.canvas([ada], students))))[2]
     assert row[:4] == ["Lovelace, Ada", "12345", "007", "ada"]
     marks = export.blackboard(
         [ada], (Student("ada", others={"account": "al7"}),), column="Raft |12"

@@ -57,8 +57,18 @@ def test_an_unread_answer_stops_the_export():
 def test_results_get_the_ids_of_the_class_list():
     """Others are named, but not exported. Without a list, all are."""
     results = [make_result("ada@example.org"), make_result("bob")]
-    assert export.match_to_class_list(results, [ADA]) == ([make_result("ada")], ["bob"])
-    assert export.match_to_class_list(results, []) == (results, [])
+    assert export.map_to_listed_ids(results, [ADA]) == {"ada@example.org": "ada"}
+    assert export.map_to_listed_ids(results[1:], []) == {"bob": "bob"}
+
+
+def test_a_namesake_who_has_left_takes_no_row():
+    """A shared id decides, and if there is none, the export stops."""
+    before = [Student("w1", "Wei Wang", "wei@example.org"), Student("w2", "Wei Wang")]
+    results = [make_result("w1"), make_result("w2")]
+    for row in (Student("w1", "Wei Wang"), Student("17", "Wei Wang", "wei@example.org")):
+        assert export.map_to_listed_ids(results, [row], before) == {"w1": row.id}
+    with pytest.raises(export.ExportError, match="the row of '17' fits both 'w1' and 'w2'"):
+        export.map_to_listed_ids(results, [Student("17", "Wei Wang")], before)
 
 
 @pytest.mark.parametrize(

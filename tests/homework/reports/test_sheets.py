@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from k8sedu.homework.marking.results import HandMark, QuestionResult, Result
-from k8sedu.homework.reports.export import ExportError, match_to_class_list, select_not_yet_due
+from k8sedu.homework.reports.export import ExportError, map_to_listed_ids, select_not_yet_due
 from k8sedu.homework.reports.sheets import (
     Sheet,
     Target,
@@ -17,6 +17,7 @@ from k8sedu.homework.reports.sheets import (
     find_grade_column,
     ignored_by_canvas,
     list_capped_students,
+    list_excused_students,
     list_preserved_grades,
     read_sheet,
     write,
@@ -140,6 +141,7 @@ def test_a_mark_from_elsewhere_stays(sheet: Sheet) -> None:
     ]
     assert [row[5] for row in fill_sheet(sheet, results, Target(5, 40))[2:]] == ["0", "12", "EX"]
     assert list_preserved_grades(sheet, results, Target(5, 40)) == ["bob"]
+    assert list_excused_students(sheet, results, Target(5, 40)) == {"wei": "EX"}
 
 
 def test_who_still_can_hand_in_has_no_zero() -> None:
@@ -169,8 +171,7 @@ def test_another_export_has_other_ids() -> None:
         Student("3", "Wang, Wei", others={"Canvas": "3"}),
     ]
     results = [Result(student, "etcd", "", "graded", ()) for student in ("wei1", "wei2", "eve")]
-    found, strangers = match_to_class_list(results, now, before)
-    assert ([one.student for one in found], strangers) == (["3", "4"], ["eve"])
+    assert map_to_listed_ids(results, now, before) == {"wei1": "3", "wei2": "4"}
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,7 @@
 """Tests for class lists: the exports of all platforms and spreadsheets give the same class."""
 
 import zipfile
+from itertools import product
 from pathlib import Path
 
 import openpyxl
@@ -154,6 +155,67 @@ def test_a_list_means_one_student(tmp_path: Path, text: str, student: tuple[str,
     assert [(one.id, one.name) for one in read_class(saved(tmp_path, text, encoding)).students] == [
         student
     ]
+
+
+ODD_NAMES = (
+    *("=1+1", "@SUM(A1)", "+1", "-", "", "Test Student", "Student, Test", "Points Possible"),
+    *("Total", "Sum Wong", "Count", "12345", "7", "...", "```", "Date:", "None", "共12人"),
+)
+
+
+@pytest.mark.parametrize(
+    ("header", "row"),
+    [
+        ("student,name", "{id},{name}"),
+        ("name,student,role", "{name},{id},Student"),
+        ("Student,ID", "{name},{id}"),
+        ("Student,ID,SIS User ID,SIS Login ID,Section", "{name},9{id},,{id},A"),
+        ("Last Name,First Name,Username,core |1", "{name},,{id},"),
+        ("Identifier,Full name,SID,Status,Grade,Maximum", "Participant {id},{name},{id},-,,4"),
+    ],
+)
+def test_a_row_with_an_id_is_a_student(tmp_path: Path, header: str, row: str) -> None:
+    """Its name stays as it is, wherever the row stands."""
+    for name, position in product(ODD_NAMES, range(3)):
+        people = [("101", "Ada Lovelace"), ("102", "Bob Noyce")]
+        people.insert(position, ("103", name))
+        rows = [row.format(id=number, name=f'"{text}"') for number, text in people]
+        found = read_class(saved(tmp_path, "\n".join([header, *rows])))
+        assert [(student.id, student.name) for student in found.students] == people
+
+
+@pytest.mark.parametrize(
+    ("text", "ids"),
+    [
+        ("student,name,role\nada,Ada,\ntim,Tim,TA\nbob,,\n", ["ada", "bob"]),
+        ("student,name\nada,Ada\nTotal,1\nbob,\nWaiting,\n", ["ada", "bob"]),
+        (
+            f"Student,ID,SIS Login ID,Section\nAda,1,{'a' * 40},A\nBob,2,{'b' * 40},A\n",
+            ["a" * 40, "b" * 40],
+        ),
+    ],
+    ids=["no name below an assistant", "no name below a total", "hashed logins"],
+)
+def test_no_other_row_hides_a_student(tmp_path: Path, text: str, ids: list[str]) -> None:
+    """Only a row without anything like the others' ids is a remark."""
+    assert [student.id for student in read_class(saved(tmp_path, text)).students] == ids
+
+
+@pytest.mark.parametrize(
+    ("others", "due"),
+    [
+        (["14/02/2027"], "2027-02-03T18:00"),
+        (["2/14/2027 9:00 AM", "none"], "2027-03-02T18:00"),
+        (["14/02/2027", "02/14/2027"], "03/02/2027 18:00"),
+        (["02/02/2027", "14.02.2027"], "03/02/2027 18:00"),
+    ],
+)
+def test_other_rows_settle_the_order_of_a_date(tmp_path: Path, others: list[str], due: str) -> None:
+    """If they do not, every command says so, even one that needs no dates."""
+    rows = [f"s{number},{date}" for number, date in enumerate(["03/02/2027 18:00", *others])]
+    found = read_class(saved(tmp_path, "\n".join(["student,due", *rows])))
+    assert found.students[0].due == due
+    assert any("line 2: the day or the month" in note for note in found.notes) == ("/" in due)
 
 
 def test_zeros_may_be_gone(tmp_path: Path) -> None:
@@ -325,7 +387,7 @@ def test_a_formula_may_have_no_result(tmp_path: Path) -> None:
         book.active.append(row)
     book.save(tmp_path / "class.xlsx")
     found = read_class(tmp_path / "class.xlsx")
-    assert [(one.id, one.name) for one in found.students] == [("0012", "")]
+    assert [(one.id, one.name) for one in found.students] == [("0012", "=A2")]
     assert "the formula in B2" in found.notes[0]
     book.active["A2"] = "=B2"
     book.save(tmp_path / "class.xlsx")
@@ -364,7 +426,8 @@ def test_canvas_may_cut_names_in_two(tmp_path: Path) -> None:
     )
     found = read_class(
         saved(
-            tmp_path, head + "Lovelace,Ada,12345,00123456,ada01,A,\nStudent,Test,12399,,a1b2,A,\n"
+            tmp_path,
+            head + f"Lovelace,Ada,12345,00123456,ada01,A,\nStudent,Test,12399,,{'a1b2' * 10},A,\n",
         )
     )
     assert [(one.id, one.name, one.others["Canvas"]) for one in found.students] == [

@@ -112,7 +112,8 @@ def test_canvas(term: Callable[..., str]) -> None:
         " (88123);Current Score\n;;;;;;Manual Posting;\n    Points Possible;;;;;10,00;40,00;(read"
         ' only)\n"Lovelace, Ada";12345;00123456;ada01;A;3,00;;\n"Müller,'
         ' Jürgen";12346;00123457;jm02;A;;;\n"王, 小明";12347;00123458;wang3;B;;;\n"Noyce,'
-        ' Bob";12348;00123459;bob04;B;;EX;\n"Student, Test";12399;;a1b2;A;;;\n'
+        ' Bob";12348;00123459;bob04;B;;EX;\n'
+        '"Student, Test";12399;;5f0c9a7e5f0c9a7e5f0c9a7e5f0c9a7e5f0c9a7e;A;;;\n'
     )
     names = {
         "Ada Lovelace": ("ada01", "lovelaceada_12345_678901_etcd-1.ipynb"),
