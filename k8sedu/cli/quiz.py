@@ -15,6 +15,7 @@ from k8sedu.cli import interruptible
 from k8sedu.cli.options import OUTPUT_FOLDER, language_option, output_option
 from k8sedu.cli.output import claim, note, outputs
 from k8sedu.host.files import write_whole
+from k8sedu.outputs.private import write_private
 from k8sedu.quiz.variants import TOPICS
 
 if TYPE_CHECKING:
@@ -131,9 +132,10 @@ def command(
         check_replacement(path, content, may_drop_variants=outputs().force)
     output.mkdir(parents=True, exist_ok=True)
     if stored_seed is None:
-        write_whole(seed_target, format_seed_file(quiz.seed), private=True)
+        write_private(seed_target, format_seed_file(quiz.seed))
     for path, content in contents.items():
-        write_whole(targets[path], content, private=files[path].has_answers)
+        write_file = write_private if files[path].has_answers else write_whole
+        write_file(targets[path], content)
         click.echo(f"{path}: {files[path].purpose}.", err=True)
     click.echo(f"{seed_file}: the seed of this quiz; keep it as secret as the key.", err=True)
     if seed is not None and abs(seed) < _MIN_SECRET_SEED:

@@ -114,6 +114,7 @@ def _write_target(
 ) -> None:
     from k8sedu import raft
     from k8sedu.host.files import write_whole
+    from k8sedu.outputs.private import write_private
 
     style = {key: options[key] for key in ("language", "theme")}
     if option == "animation":
@@ -130,7 +131,7 @@ def _write_target(
         with TemporaryDirectory(prefix="k8sedu-") as folder:
             draft = Path(folder, path.name)
             raft.views.situation_figure(exam, answers=True, **style).save(draft)
-            write_whole(path, draft.read_bytes(), private=True)
+            write_private(path, draft.read_bytes())
     else:
         raft.views.situation_figure(exam, **style).save(path)
 

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from k8sedu.homework.submissions.students import EVERYONE, place_name
+from k8sedu.outputs.private import create_private_folder
 
 RECEIPT = ("timestamp.txt", "submission_secret.txt")
 """The files of a submission by which nbgrader addresses its feedback."""
@@ -115,7 +116,8 @@ def address_pages(submitted: Path, feedback: Path, assignment: str) -> list[str]
             without_feedback.append(student)
             continue
         target = feedback / student / assignment
-        target.mkdir(parents=True, exist_ok=True)
+        # nbgrader sends the copies with their permissions, so only their folder is private.
+        create_private_folder(target)
         for name in RECEIPT:
             shutil.copyfile(submission / name, target / name)
         for notebook in submission.glob("*.ipynb"):

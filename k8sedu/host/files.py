@@ -11,12 +11,13 @@ import gzip
 import io
 import os
 import re
+import stat
 import sys
 import zlib
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import IO, Any
+from typing import IO, Any, NamedTuple
 
 from k8sedu.host.format_numbers import FOLDER_FORMAT, NewerFormatError, check_format, report_unsaved
 from k8sedu.limits import FILE_SIZE, LINE_SIZE, MIB, LimitError
@@ -47,6 +48,13 @@ manifests in a folder and those that a scenario names.
 
 class TooLargeError(TextInputError, LimitError):
     """A file, or a line of a file, that exceeds its limit."""
+
+
+class Access(NamedTuple):
+    """The permissions of a file or folder, and the group that they are meant for."""
+
+    mode: int
+    group: int | None = None
 
 
 def read_text(path: Path, *, most_bytes: int = MAX_FILE_BYTES) -> str:
@@ -223,11 +231,14 @@ def _parse_descriptor(path: Path) -> int | None:
     return int(match[1]) if match else STANDARD.get(str(path))
 
 
-def write_whole(path: Path, content: str | bytes, *, private: bool = False) -> None:
+def write_whole(
+    path: Path, content: str | bytes, *, private: bool = False, access: Access | None = None
+) -> None:
     """Write a file atomically. Text is UTF-8 with Unix line ends on every machine.
 
     Only its owner can read a `private` file, from its first byte on. A file that is replaced keeps
-    its permissions, unless `private` narrows them. A stream is written directly.
+    its permissions, unless `private` narrows them or `access` names others. A stream is written
+    directly.
 
     >>> import tempfile
     >>> path = Path(tempfile.mkdtemp()) / "a.txt"
@@ -240,7 +251,7 @@ def write_whole(path: Path, content: str | bytes, *, private: bool = False) -> N
         if is_stream(path):
             _write_to_stream(path, data)
         else:
-            _replace_atomically(path, data, OWNER_ONLY if private else 0o777)
+            _replace_atomically(path, data, access or _inherit_access(path, private=private))
     except OSError as error:
         # The error for a full disk has no file name, and the temporary name means nothing to users.
         error.filename = str(path)
@@ -256,35 +267,41 @@ def _write_to_stream(path: Path, data: bytes) -> None:
         stream.write(data)
 
 
-def _replace_atomically(path: Path, data: bytes, allowed: int) -> None:
-    """Write a temporary file with no permissions beyond `allowed`, and rename it to `path`."""
+def _inherit_access(path: Path, *, private: bool) -> Access | None:
+    """Return the access to the file that is replaced. None leaves a new file to the umask."""
+    try:
+        status = path.stat()
+    except FileNotFoundError:
+        return Access(OWNER_ONLY) if private else None
+    return Access(status.st_mode & (OWNER_ONLY if private else 0o777), status.st_gid)
+
+
+def _replace_atomically(path: Path, data: bytes, access: Access | None) -> None:
+    """Write a temporary file with no permissions beyond `access`, and rename it to `path`."""
     from k8sedu.host.operating_system import replace_file  # pages that only read do not load it
 
-    try:
-        old_stat = path.stat()
-    except FileNotFoundError:
-        old_stat = None
-    mode = allowed & (0o666 if old_stat is None else OWNER_ONLY)
+    mode = OWNER_ONLY if access else 0o666
     # The file is always new ("x"): one that was left there would keep its owner and permissions.
     temporary = path.with_name(f".{path.name[:50]}.{os.urandom(6).hex()}.part")
     try:
         with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
             file.write(data)
-        if old_stat is not None:
-            _copy_permissions(temporary, old_stat, allowed)
+        if access:
+            grant_access(temporary, access)
         replace_file(temporary, path)
     except BaseException:  # including Ctrl-C
         temporary.unlink(missing_ok=True)
         raise
 
 
-def _copy_permissions(path: Path, old_stat: os.stat_result, allowed: int) -> None:
-    """Give a new file the group and the permissions of the file that it replaces."""
-    mode = old_stat.st_mode & allowed
-    if path.stat().st_gid != old_stat.st_gid:  # never on Windows, where every group is 0
+def grant_access(path: Path, access: Access) -> None:
+    """Set the group and the permissions of a file or folder, as far as this user may."""
+    mode = access.mode
+    # On Windows, every group is 0.
+    if access.group is not None and access.group != path.stat().st_gid:
         try:
-            os.chown(path, -1, old_stat.st_gid)
+            os.chown(path, -1, access.group)
         except OSError:
-            mode &= ~0o070  # these permissions were meant for another group
+            mode &= ~stat.S_IRWXG  # these permissions were meant for another group
     with suppress(OSError):  # a FAT drive or a network share may have no permissions to set
         path.chmod(mode)

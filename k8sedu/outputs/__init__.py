@@ -1,1 +1,1 @@
-"""The files that commands write: their kinds, and whether one may be replaced or kept."""
+"""The files that commands write: their kinds, who may read them, and whether one may be replaced."""

@@ -15,6 +15,7 @@ from k8sedu.host import progress
 from k8sedu.host.files import write_whole
 from k8sedu.language import Words, check_language_code, plural
 from k8sedu.language import language as chosen_language
+from k8sedu.outputs.private import write_private
 from k8sedu.quiz import moodle, qti, sheets
 from k8sedu.quiz.edition import Edition
 from k8sedu.quiz.model import QuizError, Topic, Variant
@@ -70,7 +71,8 @@ class Quiz:
                 )
         check_replacement(path, content)
         # The files for Moodle and Canvas contain the answers.
-        write_whole(path, content, private=path.suffix.lower() != ".pdf")
+        write_file = write_whole if path.suffix.lower() == ".pdf" else write_private
+        write_file(path, content)
         return path
 
     def save_key(self, path: str | Path, *, language: str | None = None, paper: str = "a4") -> Path:
@@ -85,7 +87,7 @@ class Quiz:
             raise QuizError(f"cannot save an answer key as {path.name!r}, expected .pdf")
         content = sheets.write_key(self.edition(language), paper)
         check_replacement(path, content)
-        write_whole(path, content, private=True)
+        write_private(path, content)
         return path
 
 

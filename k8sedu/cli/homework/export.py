@@ -312,7 +312,7 @@ def _write_autograder(
     from k8sedu.homework.assignment import seeds
     from k8sedu.homework.marking.editions import read_kept_editions
     from k8sedu.homework.reports import autograder, own_files, requirements, variants
-    from k8sedu.host.files import write_whole
+    from k8sedu.outputs.private import write_private
 
     target = claim(output or Path("autograder.zip"), own_files.AUTOGRADER)
     kept = read_kept_editions(assignment.name, secret)
@@ -331,7 +331,7 @@ def _write_autograder(
             " install the package here from PyPI and export again, or add it to requirements.txt"
             " in the archive"
         )
-    write_whole(target, package, private=True)  # it contains the course's secret
+    write_private(target, package)
     group_results = {
         student: result
         for result in autograder.one_result_per_submission(results)
@@ -374,15 +374,15 @@ def _fill_gradebook(
 def _write_gradescope_results(folder: Path, results: Sequence[Result]) -> None:
     from k8sedu.homework.reports import export, own_files
     from k8sedu.homework.submissions.students import place_name
-    from k8sedu.host.files import write_whole
+    from k8sedu.outputs.private import create_private_folder, write_private
 
     paths = [
         claim(folder / place_name(result.student) / "results.json", own_files.GRADESCOPE)
         for result in results
     ]
     for path, result in zip(paths, results, strict=True):
-        path.parent.mkdir(parents=True, exist_ok=True)
-        write_whole(path, export.as_text(export.gradescope(result)))
+        create_private_folder(path.parent)
+        write_private(path, export.as_text(export.gradescope(result)))
     click.echo(f"{folder}: {plural(len(results), 'results.json file')}")
 
 

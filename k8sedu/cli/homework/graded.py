@@ -136,7 +136,7 @@ def _replace_table(path: Path, store: Store, class_members: Sequence[Student]) -
     """
     from k8sedu.homework.record.table import format_table
     from k8sedu.homework.tables.written_tables import encode_table
-    from k8sedu.host.files import write_whole
+    from k8sedu.outputs.private import write_private
 
     while True:
         with store.transaction() as facts:
@@ -145,7 +145,7 @@ def _replace_table(path: Path, store: Store, class_members: Sequence[Student]) -
             fact_count = len(facts.entries)
         with store.transaction() as facts:
             if len(facts.entries) == fact_count:
-                write_whole(path, content)
+                write_private(path, content)
                 return
 
 

@@ -23,7 +23,7 @@ def command(notebook: Path, output: Path | None) -> None:
     from k8sedu.homework.assignment import notebook as nb
     from k8sedu.homework.reports import importing
     from k8sedu.homework.reports.own_files import DRAFT
-    from k8sedu.host.files import write_whole
+    from k8sedu.outputs.private import write_private
 
     outputs().reads(notebook)
     target = claim(output or notebook.with_stem(f"{notebook.stem}-imported"), DRAFT)
@@ -32,7 +32,7 @@ def command(notebook: Path, output: Path | None) -> None:
     converted = assignment.assemble(nb.parse(text.encode(), name=notebook.name))
     for sentence in importing.list_losses(original, target.parent):
         note(sentence)
-    write_whole(target, text)
+    write_private(target, text)
     click.echo(
         f"{target}: {plural(len(converted.questions), 'question')}, {converted.points:g}"
         f" {inflect(converted.points, 'point')}; test it with k8sedu homework release --check"

@@ -49,7 +49,8 @@ def out(grades: Path, output: Path, anonymous: bool) -> None:
     """Export the answers to grade by hand as a table, one row each, with the rubric."""
     from k8sedu.homework.reports import manual, own_files
     from k8sedu.homework.tables.written_tables import set_aside, write_table
-    from k8sedu.host.files import is_stream, write_whole
+    from k8sedu.host.files import is_stream
+    from k8sedu.outputs.private import create_private_folder, write_private
     from k8sedu.outputs.claims import is_edited
 
     store = open_results(grades)
@@ -70,8 +71,8 @@ def out(grades: Path, output: Path, anonymous: bool) -> None:
         click.echo(f"note: the existing {output} was renamed to {backup}", err=True)
     write_table(output, text, is_for_people=True)
     for name, content in pictures.items():
-        folder.mkdir(exist_ok=True)
-        write_whole(folder / name, content)
+        create_private_folder(folder)
+        write_private(folder / name, content)
     if text.count("\n") == 1:  # only the header
         click.echo(f"{output}: there are no answers to grade by hand")
         return

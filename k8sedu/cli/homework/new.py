@@ -28,7 +28,7 @@ def command(text: Path) -> None:
     """
     from k8sedu.homework.assignment import drafts, notebook
     from k8sedu.homework.reports.own_files import DRAFT
-    from k8sedu.host.files import write_whole
+    from k8sedu.outputs.private import write_private
 
     target = text.with_suffix(".ipynb")
     if target == text:
@@ -42,7 +42,7 @@ def command(text: Path) -> None:
         )
     target = claim(target, DRAFT)
     data = drafts.notebook(text.read_text(encoding="utf-8-sig"))
-    write_whole(target, notebook.to_text(data))
+    write_private(target, notebook.to_text(data))
     click.echo(
         f"{target}: {plural(len(data['cells']), 'cell')}; test it with k8sedu homework release"
         " --check"

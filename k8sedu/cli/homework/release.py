@@ -17,8 +17,8 @@ from k8sedu.cli.options import (
 )
 from k8sedu.cli.output import claim, note, outputs
 from k8sedu.cli.progress import iterate_with_progress
-from k8sedu.host.files import write_whole
 from k8sedu.language import inflect, plural
+from k8sedu.outputs.private import write_private
 
 if TYPE_CHECKING:
     from k8sedu.homework.assignment.assignment import Assignment
@@ -125,7 +125,7 @@ def command(
     notebooks = plural(len(paths), "notebook")
     click.echo(f"{output}: {notebooks} of {homework.name}, {_describe_edition(homework)}")
     if part:
-        write_whole(part, content)
+        write_private(part, content)
         note(f"created {part}, which has the solutions. Keep it: you need it to grade this part")
     if archive:
         count = sending.hand_out(archive, paths, class_list, release.list_released_files(homework))

@@ -30,8 +30,8 @@ def command(grades: Path, output: Path | None, language: str | None, reveal: boo
     from k8sedu.homework.reports import feedback, report
     from k8sedu.homework.reports.disclosed import conceal_hidden_checks, withhold_until
     from k8sedu.homework.submissions import sources
-    from k8sedu.host.files import write_whole
     from k8sedu.outputs.kinds import PAGE
+    from k8sedu.outputs.private import write_private
 
     store = open_results(grades, with_answers=True)
     target = claim(output or grades.with_suffix(".report.html"), PAGE)
@@ -59,7 +59,7 @@ def command(grades: Path, output: Path | None, language: str | None, reveal: boo
         note(f"the page counts only the visible checks, because {deadline}")
         concealed = map(conceal_hidden_checks, withhold_until(results, deadline.time))
         rows = report.report(assignment, concealed, language=language, editions=other_editions)
-    write_whole(
+    write_private(
         target,
         report.page(
             feedback.title_of(assignment),

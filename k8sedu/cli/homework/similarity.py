@@ -31,8 +31,8 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
     """
     from k8sedu.homework.marking.editions import load_kept
     from k8sedu.homework.reports import signs, similarity
-    from k8sedu.host.files import write_whole
     from k8sedu.outputs.kinds import PAGE
+    from k8sedu.outputs.private import write_private
 
     store = open_results(grades)
     output = claim(output, PAGE) if output else None
@@ -48,7 +48,7 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
     partial = [pair for pair in matches if pair.share < at_least]
     copying_signs = signs.signs(assignment, results, other_editions)
     if output:
-        write_whole(output, similarity.page([*copied, *report, *partial], copying_signs))
+        write_private(output, similarity.page([*copied, *report, *partial], copying_signs))
     for pair in (*copied[:MAX_PRINTED_FINDINGS], *report[:MAX_PRINTED_FINDINGS]):
         detail = f"; similar answers: {', '.join(pair.answers)}" if pair.answers else ""
         click.echo(

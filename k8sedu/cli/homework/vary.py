@@ -27,7 +27,7 @@ def command(name: str, seed: str | None, output: Path | None, language: str) -> 
 
     from k8sedu.homework.assignment import notebook
     from k8sedu.homework.reports import own_files, variants
-    from k8sedu.host.files import write_whole
+    from k8sedu.outputs.private import write_private
 
     seed = seed or secrets.token_hex(2)
     if not re.fullmatch(r"\w+", seed):
@@ -38,7 +38,7 @@ def command(name: str, seed: str | None, output: Path | None, language: str) -> 
         target.stem
     )  # `grade` looks for this file
     content = notebook.to_text(variant.data).encode()
-    write_whole(claim(target, own_files.VARIANT, content), content)
+    write_private(claim(target, own_files.VARIANT, content), content)
     click.echo(
         f"{target}: {plural(len(variant.rules), 'question')} of {name}"
         f" {inflect(len(variant.rules), 'has', 'have')} a new rule"

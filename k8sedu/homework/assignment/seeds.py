@@ -20,13 +20,12 @@ Left out: rotating the secret. A new course has a new one.
 import hashlib
 import hmac
 import json
-import os
 import secrets
 from pathlib import Path
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.operating_system import BINARY
 from k8sedu.language import plural
+from k8sedu.outputs.private import create_private
 
 BYTES_MIN = 16
 
@@ -64,11 +63,7 @@ def read_secret(path: Path) -> bytes:
 
 
 def secret_at(path: Path) -> bytes:
-    """Return the secret in a file; if the file does not exist, create it with a new secret that
-    only its owner can read.
-    """
+    """Return the secret in a file; if the file does not exist, create it with a new secret."""
     if not path.exists():
-        descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | BINARY, 0o600)
-        with os.fdopen(descriptor, "w", encoding="ascii", newline="\n") as file:
-            file.write(secrets.token_hex(32) + "\n")
+        create_private(path, f"{secrets.token_hex(32)}\n".encode())
     return read_secret(path)

@@ -20,10 +20,10 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
-from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.language import language
 from k8sedu.outputs.fingerprints import digest_installation
+from k8sedu.outputs.private import create_private_folder, write_private
 
 RESULTS_MAX = 200
 """Maximum number of results that a process keeps in memory."""
@@ -109,8 +109,8 @@ def _store_result(key: str, result_json: str) -> None:
     _keep_in_memory(key, result_json)
     if _cache_parent is not None:
         with suppress(OSError, ValueError):  # a full disk, or a text that is not Unicode
-            prepare_cache_folder(_cache_parent).mkdir(exist_ok=True)
-            write_whole(prepare_cache_folder(_cache_parent) / f"{key}.json", result_json)
+            create_private_folder(prepare_cache_folder(_cache_parent))
+            write_private(prepare_cache_folder(_cache_parent) / f"{key}.json", result_json)
 
 
 def _keep_in_memory(key: str, result_json: str) -> None:

@@ -1,7 +1,6 @@
 """Copy the record of a class before an upgrade, so that the class's release can still finish it."""
 
 import shutil
-import tempfile
 from itertools import chain, count
 from pathlib import Path
 
@@ -9,7 +8,7 @@ from k8sedu.homework.judges.simulation_cache import PREFIX
 from k8sedu.homework.record.database import copy_database
 from k8sedu.homework.record.folder import DATABASE_FILE
 from k8sedu.homework.record.store import results_folder
-from k8sedu.host.files import write_whole
+from k8sedu.outputs.private import fill_private_folder, write_private
 
 
 def back_up_class(table: Path, release: str) -> Path:
@@ -22,15 +21,11 @@ def back_up_class(table: Path, release: str) -> Path:
     )
     backup = next(name for name in names if not (name.exists() or results_folder(name).exists()))
     folder = results_folder(table)
-    # The copy gets its name only when it is complete.
-    with tempfile.TemporaryDirectory(prefix=".backup-", dir=folder.parent) as temporary:
-        copy = Path(temporary, folder.name)
+    with fill_private_folder(results_folder(backup)) as copy:
         ignore = shutil.ignore_patterns(f"{DATABASE_FILE}*", f"{PREFIX}-*")
-        shutil.copytree(folder, copy, ignore=ignore)
+        shutil.copytree(folder, copy, ignore=ignore, dirs_exist_ok=True)
         if (folder / DATABASE_FILE).exists():
             copy_database(folder / DATABASE_FILE, copy / DATABASE_FILE)
-        copy.rename(results_folder(backup))
     if table.is_file():
-        write_whole(backup, table.read_bytes())
-        shutil.copymode(table, backup)
+        write_private(backup, table.read_bytes())
     return backup

@@ -8,7 +8,6 @@ Source: sqlite.org, "Write-Ahead Logging" and "File Locking And Concurrency".
 """
 
 import json
-import shutil
 import sqlite3
 import sys
 import time
@@ -24,6 +23,7 @@ from k8sedu.homework.marking.results import ResultError
 from k8sedu.homework.record.encoding import FACT_TYPES, decode, encode
 from k8sedu.homework.record.facts import Fact, Release
 from k8sedu.host.format_numbers import check_format
+from k8sedu.outputs.private import create_private
 
 FORMAT = 3
 """Earlier formats lack some fields and kinds of facts, and are read as they are."""
@@ -125,8 +125,8 @@ def open_database(path: Path, *, for_writing: bool) -> Iterator[Database]:
     Raises:
         ResultError: the file is damaged, stays locked, or cannot be written.
     """
-    if for_writing and not path.exists():
-        path.touch()  # SQLite's own files are never writable for the group, whatever the umask
+    if for_writing:
+        create_private(path)  # SQLite gives its journal the same permissions
     try:
         with closing(sqlite3.connect(path, timeout=0, isolation_level=None)) as connection:
             _execute_when_unlocked(connection, "BEGIN IMMEDIATE" if for_writing else "BEGIN", path)
@@ -147,7 +147,6 @@ def copy_database(path: Path, target: Path) -> None:
             source.backup(copy)
     except sqlite3.Error as error:
         raise _explain_error(path, error) from None
-    shutil.copymode(path, target)
 
 
 def _execute_when_unlocked(

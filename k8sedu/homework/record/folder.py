@@ -11,7 +11,7 @@ from k8sedu.homework.record.database import Database, open_database, report_dama
 from k8sedu.homework.record.facts import WHOLE_CLASS, Copy, Facts
 from k8sedu.homework.record.totals import log_totals
 from k8sedu.homework.tables.written_tables import set_aside
-from k8sedu.host.files import write_whole
+from k8sedu.outputs.private import close_to_others, create_private_folder, write_private
 
 DATABASE_FILE = "_record.sqlite"
 
@@ -85,7 +85,8 @@ class ResultsFolder:
             yield self._open_transaction
             return
         _ = self.facts  # a damaged folder, or one of a newer release, is refused before any write
-        self.folder.mkdir(parents=True, exist_ok=True)
+        create_private_folder(self.folder)
+        close_to_others(self.folder)
         try:
             with open_database(self._path, for_writing=True) as database:
                 is_first = database.is_new
@@ -162,7 +163,7 @@ class ResultsFolder:
                 is_foreign = path.is_file() and not database.read_file(digest_of(path.read_bytes()))
                 if is_foreign and (new_name := set_aside(path, "")):
                     new_names.append(new_name)
-                write_whole(path, database.read_file(self.list_copies()[name]) or b"")
+                write_private(path, database.read_file(self.list_copies()[name]) or b"")
         return new_names
 
     def remember_table(self, content: bytes) -> None:

@@ -40,8 +40,8 @@ from k8sedu.homework.record.totals import total_of
 from k8sedu.homework.submissions.owners import owner_of
 from k8sedu.homework.submissions.sources import SAVED_ASSIGNMENT_FILE
 from k8sedu.homework.submissions.students import Student
-from k8sedu.host.files import write_whole
 from k8sedu.host.format_numbers import check_format
+from k8sedu.outputs.private import write_private
 from k8sedu.text.control_characters import escape_controls_in_json
 
 CLASS_FILE = "_class.json"
@@ -62,9 +62,9 @@ def write_class_file(folder: Path, *, is_complete: bool) -> None:
     content = {"format": CLASS_FORMAT, "is_complete": is_complete}
     old_content = read_class_file(folder)
     if old_content and old_content.get("format") != CLASS_FORMAT:
-        write_whole(folder / CLASS_BACKUP, (folder / CLASS_FILE).read_bytes())
+        write_private(folder / CLASS_BACKUP, (folder / CLASS_FILE).read_bytes())
     if old_content != content:
-        write_whole(folder / CLASS_FILE, json.dumps(content) + "\n")
+        write_private(folder / CLASS_FILE, json.dumps(content) + "\n")
 
 
 def _read_json(path: Path, supported_format: int | str) -> dict[str, Any]:

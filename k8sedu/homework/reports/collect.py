@@ -11,7 +11,7 @@ import re
 import shutil
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from datetime import UTC, datetime, tzinfo
 from functools import partial
 from itertools import count
@@ -51,6 +51,7 @@ from k8sedu.homework.submissions.times import UNKNOWN_ZONE, stamp
 from k8sedu.homework.submissions.wrong_files import looks_wrong
 from k8sedu.host.files import write_whole
 from k8sedu.language import plural
+from k8sedu.outputs.private import fill_private_folder
 from k8sedu.text.spelling import fold_word
 
 
@@ -146,7 +147,7 @@ def collect(
             download_entries, name, class_list, groups, is_wrong=partial(_may_be_wrong, name)
         )
         all_work = add_platform_times(all_work, class_list, zone or UNKNOWN_ZONE)
-        with _create_folder_atomically(output) as staging_folder:
+        with fill_private_folder(output) as staging_folder:
             for subfolder, contents in _arrange_folders(submissions, all_work):
                 folder = staging_folder / subfolder
                 for submission in contents:
@@ -166,19 +167,6 @@ def _find_unused_path(output: Path) -> Path:
     """Return a path that does not exist yet."""
     candidates = (output.with_name(f"{output.name}-{number}") for number in count(2))
     return next(path for path in candidates if not path.exists())
-
-
-@contextmanager
-def _create_folder_atomically(output: Path) -> Iterator[Path]:
-    """Yield a temporary folder to fill, and rename it when it is complete."""
-    output.parent.mkdir(parents=True, exist_ok=True)
-    with TemporaryDirectory(prefix=f".{output.name}.", dir=output.parent) as scratch_folder:
-        staging_folder = Path(scratch_folder, output.name)
-        staging_folder.mkdir()
-        yield staging_folder
-        if output.is_dir():  # an existing, empty folder
-            output.rmdir()
-        staging_folder.rename(output)
 
 
 def _arrange_folders(
@@ -238,8 +226,9 @@ def _unpack_download(download: Path, scratch_folder: Path) -> Path:
     """
     folder = scratch_folder
     if download.is_dir():
-        shutil.copytree(download, scratch_folder, symlinks=True, dirs_exist_ok=True)
-        unpack_inner(scratch_folder)
+        folder = scratch_folder / "download"  # `copytree` would open the private folder itself
+        shutil.copytree(download, folder, symlinks=True)
+        unpack_inner(folder)
     else:
         unpack(download, scratch_folder)
     while (

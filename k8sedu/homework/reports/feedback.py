@@ -39,10 +39,10 @@ from k8sedu.homework.reports.page_labels import label_tag
 from k8sedu.homework.reports.question_html import find_prompt, read_given, render_prose
 from k8sedu.homework.reports.report import strip_points_from_title
 from k8sedu.homework.submissions.students import place_name
-from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.host.processes import pool, processors
 from k8sedu.language import Words, inflect, using_language
+from k8sedu.outputs.private import create_private_folder, write_private
 from k8sedu.stage.widgets.sentence import format_inline_code
 
 PICTURE_MAX = 1_500_000
@@ -548,7 +548,7 @@ def write(
     """Write the pages to `FOLDER/STUDENT.html`, and yield each one. The pages of a class are
     written on all processors. `editions` has the other editions by which students were graded.
     """
-    folder.mkdir(parents=True, exist_ok=True)
+    create_private_folder(folder)
     all_results = list(results)
     contents = [editions.get(result.edition, assignment).notebook.content for result in all_results]
     digests = [refused_files.get(result.student, ()) for result in all_results]
@@ -576,5 +576,5 @@ def _write_page(
     path = folder / f"{place_name(result.student)}.html"
     with short_lived():
         text = page(assembled(content, name), result, refused_files=refused_files, **options)
-    write_whole(path, text)
+    write_private(path, text)
     return path

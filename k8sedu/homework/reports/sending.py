@@ -33,7 +33,7 @@ from k8sedu.homework.marking.results import Result
 from k8sedu.homework.reports import feedback
 from k8sedu.homework.submissions.matching import is_moodle_folder_of
 from k8sedu.homework.submissions.students import Directory, Student
-from k8sedu.host.files import write_whole
+from k8sedu.outputs.private import write_private
 
 _CANVAS = re.compile(r".+_(?:\d+|anon_[^_]+)_\d+_.+\.(?:ipynb(?:\.txt|\.json)?|zip)", re.IGNORECASE)
 _MOODLE = re.compile(r"(.+?)(?:_(\d+))?_assignsubmission_.+")
@@ -170,7 +170,7 @@ def hand_out(
                 f"{_format_moodle_folder(student.name or student.id, student.others['Moodle'])}/{name}",
                 _zip_notebook(notebook, files) if files else notebook.read_bytes(),
             )
-    write_whole(path, buffer.getvalue())
+    write_private(path, buffer.getvalue())
     return len(recipients)
 
 
@@ -225,7 +225,7 @@ def write(
             for result, page in zip(recipients, pages, strict=True):
                 archive.writestr(names[result.student], page)
                 yield result.student
-        write_whole(path, archive_path.read_bytes())
+        write_private(path, archive_path.read_bytes())
 
 
 def _build_canvas_feedback(

@@ -36,8 +36,8 @@ from k8sedu.homework.submissions.times import UNKNOWN_ZONE, has_written_time, re
 from k8sedu.homework.submissions.worksheet import Layout, Worksheet, read_worksheet
 from k8sedu.homework.tables.saved_tables import read_saved
 from k8sedu.homework.tables.written_tables import write_table
-from k8sedu.host.files import write_whole
 from k8sedu.language import inflect, plural
+from k8sedu.outputs.private import write_private
 from k8sedu.text.numerals import AmbiguousNumberError, read
 from k8sedu.text.spelling import fold_word
 
@@ -505,8 +505,8 @@ def write(path: Path, sheet: Sheet, rows: list[list[str]]) -> None:
     ]
     is_text = path.suffix.lower() != ".xlsx"
     if is_text and sheet.form == "blackboard" and sheet.separator == "\t":
-        write_whole(path, as_csv(cells, "\t").encode("utf-16"))
+        write_private(path, as_csv(cells, "\t").encode("utf-16"))
     elif is_text and sheet.form == "canvas" and sheet.header[0] == "LastName":
-        write_whole(path, as_csv(cells))
+        write_private(path, as_csv(cells))
     else:
         write_table(path, as_csv(cells))

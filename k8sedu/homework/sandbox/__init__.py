@@ -112,6 +112,8 @@ def _borrow_sandbox(*, unsandboxed: bool) -> Iterator[Sandbox]:
             yield no_sandbox
         return
     kind = choose_kind()
+    if all(pid != os.getpid() for pid, _ in _idle):
+        atexit.register(close)  # a forked worker does not inherit its parent's exit functions
     idle = _idle.setdefault((os.getpid(), kind), [])
     try:
         sandbox = idle.pop()
@@ -123,7 +125,6 @@ def _borrow_sandbox(*, unsandboxed: bool) -> Iterator[Sandbox]:
         idle.append(sandbox)
 
 
-@atexit.register
 def close() -> None:
     """Stop this process's sandboxes; the next `run` starts a new one."""
     for (pid, _), idle in list(_idle.items()):

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import k8sedu
 from k8sedu.homework.assignment.assignment import Assignment
-from k8sedu.host.files import write_whole
+from k8sedu.outputs.private import create_private_folder, write_private
 
 
 def locate_kept_folder(secret: Path) -> Path:
@@ -21,8 +21,8 @@ def locate_kept_folder(secret: Path) -> Path:
 def keep_notebook(assignment: Assignment, secret: Path) -> None:
     """Store the instructor's notebook from which this k8sedu releases an assignment."""
     folder = locate_kept_folder(secret) / k8sedu.__version__ / assignment.edition
-    folder.mkdir(parents=True, exist_ok=True)
-    write_whole(folder / f"{assignment.name}.ipynb", assignment.notebook.content, private=True)
+    create_private_folder(folder)
+    write_private(folder / f"{assignment.name}.ipynb", assignment.notebook.content)
 
 
 def list_kept_notebooks(secret: Path, name: str) -> list[Path]:

@@ -10,8 +10,9 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from k8sedu.host.files import is_stream, write_whole
+from k8sedu.host.files import is_stream
 from k8sedu.host.installing import install_hint_for_extra
+from k8sedu.outputs.private import write_private
 from k8sedu.text.decoding import TextInputError
 
 _FORMULA = re.compile(r"\s*[=+\-@＝＋－＠]\s*\S|[\t\r]")
@@ -39,7 +40,7 @@ def write_table(path: Path, text: str, *, is_for_people: bool = False) -> None:
     non-ASCII characters, because programs read them, too. If the path ends in .xlsx, the file is a
     workbook, which keeps leading zeros.
     """
-    write_whole(path, encode_table(path, text, is_for_people=is_for_people))
+    write_private(path, encode_table(path, text, is_for_people=is_for_people))
 
 
 def encode_table(path: Path, text: str, *, is_for_people: bool = False) -> bytes:
