@@ -1,1 +1,1 @@
-"""The files that commands write: their kinds, who may read them, and whether one may be replaced."""
+"""The files that commands write: their kinds, who may read them, and which may be replaced."""

@@ -9,9 +9,10 @@
 | anything else | only with `--force` |
 
 To know its own files, k8sedu keeps a checksum of each output in the user's data folder, so nothing
-is added to the user's own folders. A file without a checksum may come from an older release or
-another machine; it is recognized by its form (`kinds.py`). The command and its arguments
-are kept with the checksum, so that the user learns when the output of other work is replaced.
+is added to the user's own folders. Only a folder that a group shares keeps them itself, so that no
+member takes another's output for an edit. A file without a checksum may come from an older release
+or another machine; it is recognized by its form (`kinds.py`). The command and its arguments are
+kept with the checksum, so that the user learns when the output of other work is replaced.
 
 Left out: edits to a file without a checksum, if they keep its form. Functions such as `trace.save`
 replace any file that they are given, as `open` does.
@@ -32,9 +33,11 @@ from k8sedu.host import files
 from k8sedu.host.operating_system import data_folder, is_held_open
 from k8sedu.host.suffixes import suffix_for
 from k8sedu.outputs.kinds import Kind
+from k8sedu.outputs.private import create_private_folder, find_shared_folder, write_private
 
 CHECKSUMS = "written"
 """The folder of the checksums. Each has its own file, so that commands can run at the same time."""
+SHARED_CHECKSUMS = ".k8sedu-written"
 SECRET = re.compile(rb"[0-9a-f]{64}\s*")
 """Matches the secret that `homework release` creates, under whatever name."""
 
@@ -297,18 +300,26 @@ def _load_checksum(path: Path) -> str:
 def _load_record(path: Path) -> tuple[str, tuple[str, ...]]:
     """Return the checksum of an output, and the command that made it."""
     try:
-        text = (user_folder() / CHECKSUMS / _hash_path(path)).read_text(encoding="utf-8")
+        record_file = next(filter(Path.exists, _list_record_files(path)))
+        text = record_file.read_text(encoding="utf-8")
         checksum, _, origin = text.partition("\n")
         return checksum, tuple(map(str, json.loads(origin or "[]")))
-    except OSError, RuntimeError, ValueError, TypeError:
+    except OSError, RuntimeError, ValueError, TypeError, StopIteration:
         return "", ()
 
 
 def _store_record(path: Path, checksum: str, origin: Sequence[str] = ()) -> None:
     """Store the checksum and the origin of an output. An empty checksum deletes the record."""
-    record_file = user_folder() / CHECKSUMS / _hash_path(path)
-    if checksum:
-        record_file.parent.mkdir(parents=True, exist_ok=True)
-        files.write_whole(record_file, f"{checksum}\n{json.dumps(origin)}", private=True)
-    else:
+    record_files = _list_record_files(path)
+    for record_file in record_files:
         record_file.unlink(missing_ok=True)
+    if checksum:
+        create_private_folder(record_files[0].parent)
+        write_private(record_files[0], f"{checksum}\n{json.dumps(origin)}")
+
+
+def _list_record_files(path: Path) -> list[Path]:
+    """Return where the record of an output is stored, and where it was until it was shared."""
+    shared_folder = find_shared_folder(path)
+    folders = [shared_folder / SHARED_CHECKSUMS] if shared_folder else []
+    return [folder / _hash_path(path) for folder in (*folders, user_folder() / CHECKSUMS)]

@@ -45,11 +45,23 @@ def create_private_folder(folder: Path) -> None:
     """Create a folder and its missing parents. One that exists may hold other things, too, and
     stays as it is.
     """
-    missing = [path for path in (folder, *folder.parents) if not path.is_dir()]
-    for path in reversed(missing):
+    for path in _list_missing_folders(folder):
         access = _choose_access(path, is_folder=True)
         path.mkdir(mode=OWNER_ONLY_FOLDER, exist_ok=True)
         grant_access(path, access)
+
+
+def create_handout_folder(folder: Path) -> None:
+    """Create a folder that is not private. In a shared folder, the whole group can add to it."""
+    for path in _list_missing_folders(folder):
+        access = _choose_access(path, is_folder=True)
+        path.mkdir(exist_ok=True)
+        if access.group is not None:
+            grant_access(path, access._replace(mode=access.mode | path.stat().st_mode))
+
+
+def _list_missing_folders(folder: Path) -> list[Path]:
+    return [path for path in (*reversed(folder.parents), folder) if not path.is_dir()]
 
 
 def close_to_others(folder: Path) -> None:
@@ -76,6 +88,18 @@ def fill_private_folder(folder: Path) -> Iterator[Path]:
         if folder.is_dir():
             folder.rmdir()
         draft.rename(folder)
+
+
+def find_shared_folder(path: Path) -> Path | None:
+    """Return the outermost of the folders around a file that were all given to the same group."""
+    shared_folder = None
+    for folder in filter(Path.is_dir, path.resolve().parents):
+        status = folder.stat()
+        has_other_group = shared_folder and shared_folder.stat().st_gid != status.st_gid
+        if has_other_group or not _is_given_to_group(status):
+            break
+        shared_folder = folder
+    return shared_folder
 
 
 def _choose_access(path: Path, *, is_folder: bool) -> Access:

@@ -50,8 +50,8 @@ def out(grades: Path, output: Path, anonymous: bool) -> None:
     from k8sedu.homework.reports import manual, own_files
     from k8sedu.homework.tables.written_tables import set_aside, write_table
     from k8sedu.host.files import is_stream
-    from k8sedu.outputs.private import create_private_folder, write_private
     from k8sedu.outputs.claims import is_edited
+    from k8sedu.outputs.private import create_private_folder, write_private
 
     store = open_results(grades)
     results = store.latest()

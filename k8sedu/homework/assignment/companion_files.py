@@ -36,6 +36,7 @@ from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
 from k8sedu.host.files import write_whole
 from k8sedu.host.temporary import TemporaryFolder
 from k8sedu.language import plural
+from k8sedu.outputs.private import create_handout_folder
 
 BYTES_MAX = 10_000_000
 FILES_MAX = 100
@@ -169,7 +170,7 @@ def write(files: Mapping[str, bytes], folder: Path) -> None:
     """Write the files into a folder."""
     for name, content in files.items():
         path = folder / name
-        path.parent.mkdir(parents=True, exist_ok=True)
+        create_handout_folder(path.parent)
         write_whole(path, content)
 
 

@@ -50,6 +50,7 @@ from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
 from k8sedu.language import using_language
 from k8sedu.markup.data_addresses import write_data_as_html
+from k8sedu.outputs.private import create_handout_folder
 
 MIN_LEAK_LENGTH = 12
 """Minimum length of the hidden lines for which the released file is searched. Shorter ones, such as
@@ -285,7 +286,7 @@ def release(
         shorten_tests(assignment, data)
         draw_pictures(assignment, data, student=student, seed=own_seed)
         path = folder / place_name(student) / f"{assignment.name}.ipynb"
-        path.parent.mkdir(parents=True, exist_ok=True)
+        create_handout_folder(path.parent)
         companion_files.write(files, path.parent)
         write_whole(path, nb.to_text(data))
         paths.append(path)
