@@ -4,6 +4,7 @@
 worker has a copy of every object.
 """
 
+import atexit
 import os
 import shutil
 import tempfile
@@ -16,7 +17,8 @@ class TemporaryFolder:
 
     def __init__(self) -> None:
         self.path = Path(tempfile.mkdtemp(prefix="k8sedu-"))
-        weakref.finalize(self, _delete_folder, self.path, os.getpid())
+        # A forked worker does not inherit the exit function of `finalize`.
+        atexit.register(weakref.finalize(self, _delete_folder, self.path, os.getpid()))
 
 
 def _delete_folder(path: Path, creator: int) -> None:

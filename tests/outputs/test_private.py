@@ -6,6 +6,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import pytest
 from click.testing import CliRunner
@@ -176,11 +177,19 @@ def test_a_link_in_a_private_folder_changes_no_other_file(tmp_path: Path) -> Non
     assert (read_mode(page), read_mode(tmp_path / "submissions")) == (0o644, 0o700)
 
 
+@pytest.fixture
+def temporary() -> Iterator[Path]:
+    """Yield a folder that all can enter, as they can /tmp. Root's sandbox then becomes `nobody`,
+    and cannot remove its own folder.
+    """
+    with TemporaryDirectory() as name:
+        Path(name).chmod(0o755)
+        yield Path(name)
+
+
 @pytest.mark.needs("landlock")
-def test_grading_leaves_nothing_in_the_temporary_folder(tmp_path: Path) -> None:
+def test_grading_leaves_nothing_in_the_temporary_folder(tmp_path: Path, temporary: Path) -> None:
     """The sandbox of a forked worker has a folder there, and so do an assignment's files."""
-    temporary = tmp_path / "tmp"
-    temporary.mkdir()
     (tmp_path / "step.txt").write_text("1")
     (tmp_path / "sums.md").write_text(f"{SOURCE}```python setup\nopen('step.txt').close()\n```\n")
     environment = os.environ | {"TMPDIR": str(temporary), "K8SEDU_SANDBOX": "landlock"}

@@ -107,7 +107,7 @@ def _load_result(key: str) -> str | None:
 
 def _store_result(key: str, result_json: str) -> None:
     _keep_in_memory(key, result_json)
-    if _cache_parent is not None:
+    if _cache_parent is not None and _cache_parent.is_dir():
         with suppress(OSError, ValueError):  # a full disk, or a text that is not Unicode
             create_private_folder(prepare_cache_folder(_cache_parent))
             write_private(prepare_cache_folder(_cache_parent) / f"{key}.json", result_json)

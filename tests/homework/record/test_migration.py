@@ -59,16 +59,16 @@ def test_an_older_folder_keeps_its_results_and_its_files(name):
 def test_an_interrupted_migration_is_completed(step, monkeypatch):
     """It may stop before the backup, before the folder is locked, or after the commit."""
     before = copy_course()
-    write_whole = migration.write_whole
+    write_private = migration.write_private
     remaining = iter(range(step))
 
     def write_until_interrupted(*arguments):
         if next(remaining, None) is None:
             raise OSError(28, "No space left on device", str(arguments[0]))
-        write_whole(*arguments)
+        write_private(*arguments)
 
     with monkeypatch.context() as patch:
-        patch.setattr(migration, "write_whole", write_until_interrupted)
+        patch.setattr(migration, "write_private", write_until_interrupted)
         call("manual settle grades.csv --keep", code=1)
     assert exported() == before
     set_points("s1 bonus 2")
