@@ -187,7 +187,7 @@ Connect = Callable[..., Connection]
 def connect(api: Api, tmp_path: Path) -> Connect:
     """Return a function that connects as a user whose context has the namespace `ann`."""
 
-    def connected(**cluster: str) -> Connection:
+    def connected(name: str = "mine", **cluster: str) -> Connection:
         context = {"cluster": "class", "user": "ann", "namespace": "ann"}
         config = {
             "current-context": "mine",
@@ -196,7 +196,7 @@ def connect(api: Api, tmp_path: Path) -> Connect:
             "users": [{"name": "ann", "user": {"token": "abc"}}],
         }
         (tmp_path / "config").write_bytes(line(config))
-        return Connection(tmp_path / "config")
+        return Connection(tmp_path / "config", name)
 
     return connected
 
@@ -238,12 +238,49 @@ def says(text: str) -> Callable[[list[str]], bool]:
 
 def test_a_role_in_one_namespace_is_enough(api: Api, connect: Connect) -> None:
     """The controller uses the context's namespace, and never asks for the definitions."""
-    api.forbids = lambda asked: " " in asked.what and asked.namespace != "ann"
-    assert run_until(connect(), says("nothing to do")) == [
-        "you may not watch shops in all namespaces, so shop-controller uses the namespace ann",
-        "Shop ann/web: nothing to do",
-    ]
+    assert run_until(connect(""), says("nothing to do")) == ["Shop ann/web: nothing to do"]
+    assert {asked.namespace for asked in api.asked if " " in asked.what} == {"ann"}
     assert not api.requests("list customresourcedefinitions")
+
+
+BOBS_MAP = {"kind": "ConfigMap", "metadata": {"name": "a", "namespace": "bob"}}
+OUTSIDE = {
+    "create": lambda cluster: cluster.create(BOBS_MAP),
+    "update": lambda cluster: cluster.update(BOBS_MAP),
+    "status": lambda cluster: cluster.status({**BOBS_MAP, "kind": "Pod"}, phase="Failed"),
+    "read": lambda cluster: cluster.read("Secret", "a", "bob"),
+    "delete": lambda cluster: cluster.delete("Pod", "a", "bob"),
+    "delete a namespace": lambda cluster: cluster.delete("Namespace", "bob"),
+}
+
+
+@pytest.mark.parametrize("request_name", OUTSIDE)
+def test_no_request_leaves_the_namespace(api: Api, connect: Connect, request_name: str) -> None:
+    """The user's role would allow it."""
+    run_until(
+        connect(),
+        says("Shop ann/web: ForbiddenError: got a "),
+        reconcile=lambda _, cluster: OUTSIDE[request_name](cluster),
+    )
+    reached = {(asked.what.split()[0], asked.namespace) for asked in api.asked if " " in asked.what}
+    assert reached <= {("list", "ann"), ("watch", "ann")}
+
+
+@pytest.mark.parametrize(
+    "cluster",
+    [
+        {"server": "https://cluster.invalid:6443"},
+        {"server": "https://127.0.0.1.invalid"},
+        {"proxy-url": "http://proxy.invalid:3128"},
+    ],
+)
+def test_another_computer_needs_an_explicit_context(
+    connect: Connect, monkeypatch: pytest.MonkeyPatch, cluster: dict[str, str]
+) -> None:
+    """The kubeconfig alone decides, before its credentials are loaded."""
+    monkeypatch.delattr("kubernetes.config.kube_config.load_kube_config")
+    with pytest.raises(KubeconfigError, match=r"^the current context leads .* add --context mine$"):
+        connect("", **cluster)
 
 
 @pytest.mark.parametrize("what", ["list shops", "watch shops", "list pods", "watch pods"])

@@ -39,11 +39,14 @@ from k8sedu.kube.controllers.custom.controller import Controller
     "-n",
     "--namespace",
     default="",
-    help="Work only in this namespace. By default, work in all namespaces, or in the context's"
-    " namespace if your role allows no more.",
+    help="The only namespace to work in; by default, that of the context.",
 )
 @click.option("--kubeconfig", type=INPUT_FILE, help="The kubeconfig; by default, that of kubectl.")
-@click.option("--context", default="", help="The context in the kubeconfig.")
+@click.option(
+    "--context",
+    default="",
+    help="The context in the kubeconfig; required unless its cluster is on this computer.",
+)
 @click.option(
     "--apply", is_flag=True, help="Apply the CustomResourceDefinition if the cluster lacks it."
 )
@@ -69,10 +72,10 @@ def command(
     runner = Runner(controller, connection, namespace=namespace, say=_print_line)
     runner.start()
     _stop_on_signal(runner)
-    scope = f"namespace {runner.namespace}" if runner.namespace else "all namespaces"
     _print_line(
-        f"{controller.name} watches {', '.join((controller.kind, *controller.watches))} in {scope}"
-        f" of {connection.address} (context {connection.context}); Ctrl-C stops it"
+        f"{controller.name} watches {', '.join((controller.kind, *controller.watches))} in"
+        f" namespace {runner.namespace} of {connection.address} (context {connection.context});"
+        " Ctrl-C stops it"
     )
     runner.run()
     _print_line("stopped")

@@ -116,7 +116,7 @@ class Connection:
 
     Args:
         kubeconfig: the path of the kubeconfig; None for the file that kubectl uses.
-        context: the context in that file; "" for the current one.
+        context: the context in that file; "" for the current one, if its server is local.
 
     Raises:
         KubeconfigError: there is no such file or context, or the package is missing.

@@ -4,6 +4,7 @@ Source: kubernetes.io, "Organizing Cluster Access Using kubeconfig Files", "Prox
 """
 
 import logging
+import shlex
 import ssl
 import urllib.request
 from pathlib import Path
@@ -11,7 +12,7 @@ from typing import Any, NamedTuple
 from urllib.parse import unquote, urlsplit
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.http_proxy import proxy_for
+from k8sedu.host.http_proxy import is_local, proxy_for
 from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.host.tls_client import client_context
 from k8sedu.text.control_characters import one_line
@@ -40,10 +41,11 @@ class Context(NamedTuple):
 
 def load_context(kubeconfig: Path | None, name: str) -> Context:
     """Return a context of a kubeconfig. None means the file that kubectl uses, and "" the current
-    context.
+    context, if its server is on this computer.
 
     Raises:
-        KubeconfigError: there is no such file or context, or a package is missing.
+        KubeconfigError: there is no such file or context, the current context leads to another
+            computer, or a package is missing.
     """
     try:
         from kubernetes import client, config, dynamic
@@ -64,12 +66,14 @@ def load_context(kubeconfig: Path | None, name: str) -> Context:
     path = str(kubeconfig) if kubeconfig is not None else config_module.KUBE_CONFIG_DEFAULT_LOCATION
     settings = client_module.Configuration()
     try:
-        config_module.load_kube_config(path, name or None, settings, persist_config=False)
-        merged = config_module.KubeConfigMerger(path).config
-        name = name or merged["current-context"]
-        context = merged["contexts"].get_with_name(name)["context"]
-        cluster = merged["clusters"].get_with_name(context["cluster"])["cluster"]
-        _choose_proxy(settings, cluster.safe_get("proxy-url") or "", rest_module.urllib3)
+        # This comes first, because loading the credentials can run a plugin or refresh a token.
+        name, namespace, proxy_url = _choose_context(
+            config_module.KubeConfigMerger(path).config, name
+        )
+        config_module.load_kube_config(path, name, settings, persist_config=False)
+        _choose_proxy(settings, proxy_url, rest_module.urllib3)
+    except KubeconfigError:
+        raise
     except (config.ConfigException, OSError, TypeError, ValueError, YAMLError) as error:
         raise KubeconfigError(
             f"the kubeconfig does not lead to a cluster ({one_line(str(error)).rstrip('.')}); with"
@@ -96,13 +100,34 @@ def load_context(kubeconfig: Path | None, name: str) -> Context:
     dynamic_client = dynamic_module.DynamicClient(api_client, discoverer=lambda *_: None)
     return Context(
         name,
-        namespace=context.safe_get("namespace") or "default",
+        namespace=namespace,
         address=settings.host,
         client=dynamic_client,
         broken=(exceptions.HTTPError, OSError),
         proxy=_strip_login(settings.proxy or ""),
         proxy_error=exceptions.ProxyError,
     )
+
+
+def _choose_context(merged: Any, name: str) -> tuple[str, str, str]:
+    """Return the name, the namespace and the `proxy-url` of a context. The user may have forgotten
+    where the current one leads, so it must be local.
+    """
+    if merged is None:
+        raise FileNotFoundError("there is no such file")
+    chosen_name = name or merged["current-context"]
+    context = merged["contexts"].get_with_name(chosen_name)["context"]
+    cluster = merged["clusters"].get_with_name(context["cluster"])["cluster"]
+    proxy_url = cluster.safe_get("proxy-url") or ""
+    # Behind a proxy, 127.0.0.1 is the proxy's computer.
+    if not name and (proxy_url or not is_local(str(cluster["server"]))):
+        route = " through a proxy" if proxy_url else ""
+        raise KubeconfigError(
+            f"the current context leads to {cluster['server']}{route}, expected a cluster on this"
+            " computer; to let your controller change that cluster, add --context"
+            f" {shlex.quote(str(chosen_name))}"
+        )
+    return chosen_name, context.safe_get("namespace") or "default", proxy_url
 
 
 def _strip_login(url: str) -> str:

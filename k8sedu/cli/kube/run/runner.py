@@ -42,8 +42,7 @@ class Runner:
     Args:
         controller: the function, its kind and the kinds that it watches.
         connection: the API server.
-        namespace: the only namespace in which it works; "" for all. If the user may not list
-            objects in all namespaces, it works in the namespace of the kubeconfig's context.
+        namespace: the only namespace in which it works; "" for that of the context.
         say: prints a line.
     """
 
@@ -52,7 +51,7 @@ class Runner:
     ) -> None:
         self.controller = controller
         self.connection = connection
-        self.namespace = namespace
+        self.namespace = namespace or connection.namespace
         self.say = connection.say = say
         self._kinds = Kinds(connection, controller.defined)
         self.cls = self._kinds.find(controller.kind)
@@ -63,15 +62,14 @@ class Runner:
         self._sources: dict[type[ApiObject], Source] = {}
         self.is_over = False
         self._reconcile = controller.start()
-        self._api = Api(Requests(connection, self._record_write), self, controller.name)
+        requests = Requests(connection, self._record_write, self.namespace, self._watched)
+        self._api = Api(requests, self, controller.name, namespace=self.namespace)
         self._key = ""
         """The object that the function is currently processing."""
         self._writes = 0
         """The number of writes in the current call."""
         self._wakeups: SimpleQueue[None] = SimpleQueue()
         self._has_problem = False
-        self._notice = ""
-        """A line to print once the lists have succeeded."""
         self._write_streaks: Counter[str] = Counter()
         """Object → number of consecutive calls that have written something."""
         self._last_lines: dict[str, str] = {}
@@ -86,8 +84,7 @@ class Runner:
         self._wakeups.put(None)
 
     def start(self) -> None:
-        """Send the first lists, which show in which namespace the user may work. `run` does this,
-        too.
+        """Send the first lists, which show whether the user may work. `run` does this, too.
 
         Raises:
             ForbiddenError: the user may not list a kind that the controller watches.
@@ -149,37 +146,22 @@ class Runner:
             # A user who has watched before may be waiting for a restarted server to load its roles.
             is_needed = cls in self._watched and not source.has_watched
             if is_needed and isinstance(problem, ForbiddenError):
-                self._fall_back_to_namespace(cls, problem)
-                return self._receive_changes()
+                self._close_watches()
+                raise self._advise_on_role(cls, problem)
         self._report_problems(
             [problem for cls in active if (problem := self._sources[cls].problem)]
         )
-        has_synced = all(self.informers[cls].has_synced for cls in self._watched)
-        if has_synced and self._notice:
-            self.say(self._notice)
-            self._notice = ""
-        return has_synced
+        return all(self.informers[cls].has_synced for cls in self._watched)
 
-    def _fall_back_to_namespace(self, cls: type[ApiObject], refusal: ForbiddenError) -> None:
-        """Start over in the namespace of the context, after a refusal for all namespaces.
-
-        Raises:
-            ForbiddenError: a single namespace would not help, or has already been tried.
-        """
-        self._close_watches()
-        if self.namespace or not cls.NAMESPACED:
-            role = "Role" if cls.NAMESPACED else "ClusterRole"
-            advice = [f"ask for a {role} with the verbs list and watch on {cls.RESOURCE}"]
-            if cls.NAMESPACED:
-                advice.append("choose another namespace with --namespace")
-            if cls is not self.cls:
-                advice.append("name other kinds with --watch")
-            raise ForbiddenError(f"{refusal}; {', or '.join(advice)}")
-        self.namespace = self.connection.namespace
-        self._notice = (
-            f"you may not watch {cls.RESOURCE} in all namespaces, so {self.controller.name} uses"
-            f" the namespace {self.namespace}"
-        )
+    def _advise_on_role(self, cls: type[ApiObject], refusal: ForbiddenError) -> ForbiddenError:
+        """Return the refusal of a list or a watch, with what the user can do about it."""
+        role = "Role" if cls.NAMESPACED else "ClusterRole"
+        advice = [f"ask for a {role} with the verbs list and watch on {cls.RESOURCE}"]
+        if cls.NAMESPACED:
+            advice.append("choose another namespace with --namespace")
+        if cls is not self.cls:
+            advice.append("name other kinds with --watch")
+        return ForbiddenError(f"{refusal}; {', or '.join(advice)}")
 
     def _enqueue_change(self, change: Change[Any]) -> None:
         """Add the changed object to the queue if it has the controller's kind, otherwise its

@@ -78,13 +78,14 @@ class Api:
         server: receives the requests.
         caches: the caches that the controller reads without sending a request.
         name: the name of the controller, for events.
+        namespace: the default namespace in a call with an object that has none.
     """
 
-    def __init__(self, server: Server, caches: Caches, name: str) -> None:
+    def __init__(self, server: Server, caches: Caches, name: str, *, namespace: str = "") -> None:
         self._server = server
         self._caches = caches
         self._name = name
-        self._namespace = ""
+        self._namespace = namespace
         """The namespace of the object that the controller is called with."""
 
     def __repr__(self) -> str:
@@ -95,7 +96,7 @@ class Api:
         object's namespace.
         """
         api = copy(self)
-        api._namespace = found.namespace
+        api._namespace = found.namespace or self._namespace
         return api
 
     @property
