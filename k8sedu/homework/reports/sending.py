@@ -35,9 +35,11 @@ from k8sedu.homework.submissions.matching import is_moodle_folder_of
 from k8sedu.homework.submissions.students import Directory, Student
 from k8sedu.outputs.private import write_private
 
-_CANVAS = re.compile(r".+_(?:\d+|anon_[^_]+)_\d+_.+\.(?:ipynb(?:\.txt|\.json)?|zip)", re.IGNORECASE)
-_MOODLE = re.compile(r"(.+?)(?:_(\d+))?_assignsubmission_.+")
-"""Both match `Result.sent`, a submission's name on the platform, as in the examples above."""
+_CANVAS = re.compile(r".*_(?:\d+|anon_[^_]+)_\d+_.+\.(?:ipynb(?:\.txt|\.json)?|zip)", re.IGNORECASE)
+_MOODLE = re.compile(r"(.*?)(?:_(\d+))?_assignsubmission_.+")
+"""Both match `Result.sent`, a submission's name on the platform, as in the examples above. Nothing
+may be left of a student's name: Canvas removes all but Latin letters and digits.
+"""
 GROUP_IDS = (
     "students submit in groups, so Moodle delivers files by group id, and only its download has"
     " these ids"

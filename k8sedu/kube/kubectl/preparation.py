@@ -75,12 +75,20 @@ def prepare(
 
 def _collect_files(manifests: object, reader: Reader) -> dict[str, str]:
     files: dict[str, str] = {}
+    empty_files = []
     for source in list_sources(manifests):
         for name, text in _read_source(source, reader.warnings.append):
+            if name and not CONTENT.search(text):
+                empty_files.append(name)
             file_name = shorten_path(name) or "manifest.yaml"
             if file_name in files:
                 file_name = name or f"manifest-{len(files) + 1}.yaml"
             files[file_name] = text
+    if empty_files and not any(map(CONTENT.search, files.values())):
+        raise ObjectsError(
+            f"{empty_files[0]} contains no objects; provide a manifest in YAML or JSON"
+        )
+    reader.warnings += [f"skipped {name}, which contains no objects" for name in empty_files]
     if not files and list_sources(manifests):
         skipped = "".join(f"; {warning}" for warning in reader.warnings[:1])
         raise ObjectsError(f"the folder has no manifests in YAML or JSON{skipped}")

@@ -20,11 +20,11 @@ from k8sedu.homework.submissions.owners import owner_of
 
 def test_canvas_gives_back_what_opens(tmp_path: Path, etcd_class: Any) -> None:
     """Canvas shows a file according to the submitted one: a notebook or an archive; a PDF cannot be
-    returned in this way.
+    returned in this way. Bob's name has no Latin letters.
     """
     sent = {
-        "ada": "lovelaceada_1_11_etcd.ipynb",
-        "bob": "noycebob_LATE_2_12_hw.zip",
+        "ada": "lovelaceada_LATE_1_11_etcd.ipynb",
+        "bob": "_2_12_hw.zip",
         "eve": "curieeve_3_13_etcd.pdf",
     }
     results = [
