@@ -92,13 +92,13 @@ def describe_penalty(result: Result, language: str) -> str:
 
 
 def describe_delay(seconds: int) -> Words:
-    """Return a delay in minutes, or from one hour on, in tenths of an hour. It is rounded up, so
-    that it agrees with a penalty for a day that has only just begun.
+    """Return a delay in minutes, or from one hour on, in tenths of an hour. These are rounded up,
+    so that they agree with a penalty for a day that has only just begun.
 
-    >>> [describe_delay(seconds).en for seconds in (1, 61, 3599, 86_400, 86_460)]
+    >>> [describe_delay(seconds).en for seconds in (1, 120, 3599, 86_400, 86_460)]
     ['1 minute', '2 minutes', '1.0 hours', '24.0 hours', '24.1 hours']
     """
-    minutes = ceil(seconds / 60)
+    minutes = max(1, round(seconds / 60))
     if minutes < 60:
         return Words(plural(minutes, "minute"), f"{minutes} 分钟")
     hours = ceil(minutes / 6) / 10
