@@ -226,7 +226,7 @@ def play_file(file: Path, options: dict[str, Any]) -> Verdict | None:
     with doing(f"Playing {file.name}"):
         trace = run()
         player = _create_player(trace, file, options)
-        player.save(target, **choices)
+        player.save(target, force=True, **choices)  # `claim` has checked the file
     is_excerpt = choices or options["start"] or options["end"] or is_followed
     verdict = _find_verdict(trace, options)
     # `play` has always counted the steps of the run, and `follow` counts those of its animation.

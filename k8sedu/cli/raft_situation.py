@@ -121,7 +121,7 @@ def _write_target(
         player = run.play(**style)
         if options["short"]:
             player = player.short()
-        player.save(path)
+        player.save(path, force=True)  # `claim` has checked the file
     elif option == "scenario":
         write_whole(path, raft.scenario_of(run).format())
     elif option == "lab":

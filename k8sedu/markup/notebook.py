@@ -63,6 +63,8 @@ class Notebook:
     path: Path
     cells: tuple[Cell, ...]
     metadata: Mapping[str, Any] = field(default_factory=dict)
+    secret_inputs: tuple[object, ...] = ()
+    """The parameters of its runs that have a Secret, whose value the cells need not spell out."""
 
     @property
     def code_language(self) -> str:

@@ -65,18 +65,9 @@ def member(data: bytes, name: str) -> bytes:
 
 
 def _is_deck(data: bytes) -> bool:
-    """Return whether this is a presentation that k8sedu wrote and that has not been edited.
+    from k8sedu.stage.export.presentation import is_unedited_deck
 
-    PowerPoint raises the revision when it saves, and other programs rewrite the properties.
-    A script keeps them, so the fingerprint must match, too, if the file has one.
-    """
-    from k8sedu.stage.export.presentation import fingerprint
-
-    properties = member(data, "docProps/core.xml")
-    if not form(b"", b"using python-pptx", b"<cp:revision>1<", b"<dc:language>")(properties):
-        return False
-    checksums = {part.filename: part.CRC for part in zipfile.ZipFile(io.BytesIO(data)).infolist()}
-    return b"<dc:identifier>" not in properties or fingerprint(checksums).encode() in properties
+    return is_unedited_deck(data)
 
 
 def _is_export(data: bytes) -> bool:

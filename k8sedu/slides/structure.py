@@ -26,6 +26,7 @@ from k8sedu.slides.clicks import Clicks, read_clicks
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.web.pages.cells import Content, contents_of
+from k8sedu.web.pages.masking import mask_notebook
 from k8sedu.web.pages.outputs import PLAYER, RenderedOutput, strip_card_data
 
 LINES_PER_SLIDE = 16.0
@@ -162,6 +163,7 @@ def deck_of(
     branding: Branding | None = None,
 ) -> Deck:
     """Arrange the cells of a notebook with outputs on slides."""
+    notebook = mask_notebook(notebook)
     language = language or notebook.language
     contents = contents_of(notebook, theme=theme, language=language, left_out=("skip", *LEFT_OUT))
     is_manual = any(content.cell.is_marked_as("slide", "subslide") for content in contents)

@@ -80,6 +80,7 @@ class Comparison:
                 film = verbs.draw_film(run, find_view(run, view, "animation"), options | period)
                 films.append((str(label), film))
         player = ComparisonPlayer(films, title)
+        player.runs = tuple(self.runs.values())
         player.is_private = any(run.is_private for run in self.runs.values())
         return player
 

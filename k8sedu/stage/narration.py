@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame
+from k8sedu.stage.browser.masking import list_runs
 from k8sedu.stage.scenes.axis import NOTES
 from k8sedu.stage.scenes.motion import Ramp
 from k8sedu.stage.scenes.scene import Scene
@@ -46,6 +47,7 @@ def walkthrough(
     from k8sedu.stage.widgets.player import Player
 
     player = Player(walk_through(_read_picture(picture), sentences, title=title))
+    player.runs = list_runs(picture) if isinstance(picture, Player) else ()
     player.is_private = isinstance(picture, Player) and picture.is_private
     player.origin = picture.origin if isinstance(picture, Player) else None
     return player

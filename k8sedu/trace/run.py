@@ -499,18 +499,22 @@ class Trace:
     def save(self, path: str | os.PathLike[str]) -> None:
         """Write this trace to a text file, one step per line; `load` returns an equal trace.
 
-        The usual suffix is .jsonl, or .jsonl.gz for a compressed file.
+        The usual suffix is .jsonl, or .jsonl.gz for a compressed file. Only you can read the
+        file of a run with a Secret.
 
         Raises:
             TraceValueError: a step holds a value that cannot be saved as text.
         """
+        from k8sedu.text.secret_values import list_secrets
+
         header = {"system": self.system, "seed": self.seed, "parameters": self.parameters}
         header |= {"steps": len(self), "digest": self.digest()}
         if self.processes_until_us:
             header["processes_until_us"] = self.processes_until_us
         if self.script.is_recorded and self.script:
             header["script"] = encode_script(self.script)
-        lines.write(path, header, self.steps, private=self.is_private)
+        is_private = self.is_private or bool(list_secrets(self.parameters))
+        lines.write(path, header, self.steps, private=is_private)
 
     @classmethod
     @doing(READING)

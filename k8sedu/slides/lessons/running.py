@@ -1,6 +1,6 @@
 """Run a notebook or a lesson's source for a deck."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -21,8 +21,8 @@ LECTURER_SETUP_CODE = (
 RUN_TAGS = {"raises-exception", "skip-execution"}
 """The tags that change how a cell runs."""
 
-type Runs = dict[Path, tuple[object, Sequence[Cell]]]
-"""A notebook → all that its last run depended on, and its code cells with their outputs."""
+type Runs = dict[Path, tuple[object, Notebook]]
+"""A notebook → all that its last run depended on, and the result of that run."""
 
 
 def run_for_deck(
@@ -50,16 +50,16 @@ def run_for_deck(
         lesson = lesson_cells.source_of(notebook)
     code = [cell for cell in notebook.cells if _has_code(cell)]
     inputs: list[object] = [(cell.source, cell.tags & RUN_TAGS) for cell in code]
-    last_inputs, executed_cells = runs.get(path, (None, ()))
+    last_inputs, executed = runs.get(path, (None, notebook))
     if lesson is None:
         if inputs == last_inputs:
-            return _attach_outputs(notebook, executed_cells)
+            return _attach_outputs(notebook, executed)
         # The file may be saved again at any time, so only the run knows which code it has seen.
         notebook = execute(path, language=language, **options)
         executed_cells = [cell for cell in notebook.cells if _has_code(cell)]
         runs[path] = (
             [(cell.source, cell.tags & RUN_TAGS) for cell in executed_cells],
-            executed_cells,
+            notebook,
         )
         return notebook
     language = lesson_cells.language_of(notebook)
@@ -70,12 +70,13 @@ def run_for_deck(
         for number, cell in enumerate(code):
             cells.append(_code_cell(cell.id, cell.source) | {"metadata": cell.metadata})
             cells.append(_code_cell(f"{cell.id[:40]}-solution-{number}", "_lecturer.report()"))
-        executed_cells = execute(notebook.path, language=language, cells=cells, **options).cells
-        runs[path] = inputs, executed_cells
+        executed = execute(notebook.path, language=language, cells=cells, **options)
+        runs[path] = inputs, executed
     # After the cell that creates the lecturer, the lesson's cells alternate with their reports.
-    triples = zip(code, executed_cells[1::2], executed_cells[2::2], strict=True)
+    triples = zip(code, executed.cells[1::2], executed.cells[2::2], strict=True)
     outputs = {cell.id: (*result.outputs, *report.outputs) for cell, result, report in triples}
-    return lecture_of(notebook, outputs, lesson, language)
+    lecture = lecture_of(notebook, outputs, lesson, language)
+    return replace(lecture, secret_inputs=executed.secret_inputs)
 
 
 def _text_in_run(lesson: source.Source, step: source.Section, language: str) -> str:
@@ -88,13 +89,15 @@ def _has_code(cell: Cell) -> bool:
     return cell.kind == "code" and bool(cell.source.strip())
 
 
-def _attach_outputs(notebook: Notebook, executed_cells: Sequence[Cell]) -> Notebook:
-    outputs = (cell.outputs for cell in executed_cells)
+def _attach_outputs(notebook: Notebook, executed: Notebook) -> Notebook:
+    outputs = (cell.outputs for cell in executed.cells if _has_code(cell))
     cells = (
         replace(cell, outputs=next(outputs) if _has_code(cell) else (), has_run=True)
         for cell in notebook.cells
     )
-    return lesson_cells.prepare_for_publishing(replace(notebook, cells=tuple(cells)))
+    return lesson_cells.prepare_for_publishing(
+        replace(notebook, cells=tuple(cells), secret_inputs=executed.secret_inputs)
+    )
 
 
 def _notebook_of(lesson: source.Source, language: str) -> Notebook:

@@ -129,7 +129,7 @@ def plan_lab(source: LabSource, deck_language: str) -> dict[str, Any]:
 
 def _try_lab(source: LabSource, recipe: str, setup: TaskSetup | None) -> dict[str, Any]:
     with _imitate_page(), closing(open_from_recipe(recipe, setup)) as lab:
-        if digest_lab(lab) != source["digest"]:
+        if source["digest"] not in ("", digest_lab(lab)):
             raise NotLiveError(OTHER_RUN)
         names = lab.film.parts.names
     # The slide's own sentence is gone, so the lab needs its caption.

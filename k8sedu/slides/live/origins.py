@@ -42,7 +42,7 @@ class LabSource(TypedDict, total=False):
     """The ways to open the lab of an animation, as the attribute `data-origin` stores them."""
 
     digest: str
-    """The digest of the run on the slide."""
+    """The digest of the run on the slide; empty once the run's Secrets have been masked."""
     recipe: str
     problem: str
     """Why there is no recipe."""

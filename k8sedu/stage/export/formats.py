@@ -53,6 +53,24 @@ def format_of(path: str | os.PathLike[str]) -> Format:
     return FORMATS[suffix]
 
 
+def expect_replaceable(path: str | os.PathLike[str]) -> None:
+    """Keep a presentation that has someone's work in it.
+
+    Raises:
+        ExportError: the file is a presentation that k8sedu did not write, or that was edited.
+    """
+    file = Path(path)
+    if file.suffix.lower() != ".pptx" or not file.is_file() or not file.stat().st_size:
+        return
+    from k8sedu.stage.export.presentation import is_unedited_deck
+
+    if not is_unedited_deck(file.read_bytes()):
+        raise ExportError(
+            f"{path} exists and is not a presentation as k8sedu wrote it; choose another name, or"
+            " replace it with force=True"
+        )
+
+
 def save(
     document: Document,
     path: str | os.PathLike[str],

@@ -6,6 +6,7 @@ Source: ECMA-376, part 1, section 19.3; [MS-PPTX] for the transition Morph.
 """
 
 import io
+import zipfile
 import zlib
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -105,6 +106,24 @@ def fingerprint(checksums: Mapping[str, int]) -> str:
     )
     listing = str(sorted(checksums[name] for name in content_names))
     return f"k8sedu {zlib.crc32(listing.encode()):08x}"
+
+
+def is_unedited_deck(data: bytes) -> bool:
+    """Return whether this is a presentation that k8sedu wrote and that has not been edited.
+
+    PowerPoint raises the revision when it saves, and other programs rewrite the properties.
+    A script keeps them, so the fingerprint must match, too, if the file has one.
+    """
+    try:
+        archive = zipfile.ZipFile(io.BytesIO(data))
+        properties = archive.open("docProps/core.xml").read(1 << 20)
+    except zipfile.BadZipFile, KeyError, ValueError, RuntimeError, EOFError, zlib.error:
+        return False
+    signs = (b"using python-pptx", b"<cp:revision>1<", b"<dc:language>")
+    if not all(sign in properties for sign in signs):
+        return False
+    checksums = {part.filename: part.CRC for part in archive.infolist()}
+    return b"<dc:identifier>" not in properties or fingerprint(checksums).encode() in properties
 
 
 def _set_properties(deck: Any, title: str, language: str) -> None:

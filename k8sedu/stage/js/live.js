@@ -78,7 +78,7 @@ export const showFilm = (key, element, state) => {
     forget: () => state.recipe || sleep(), // nothing leads back to it
   };
   model.place = () => [key, state.recipe, state.step, posingOf(element)];
-  if (state.live) model.link = () => linkTo({ laboratory: key, recipe: state.recipe, step: state.step });
+  if (state.live) model.link = () => linkTo({ laboratory: key, recipe: state.masked?.[state.recipe] ?? state.recipe, step: state.step });
   places.set(key, model);
   renderLinked(model, element);
   return model;

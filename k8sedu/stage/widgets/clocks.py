@@ -37,6 +37,7 @@ class ComparisonPlayer(Player):
         players = tuple(Player(label_film(film, label)) for label, film in self._films)
         for player in players:
             player.clock = self.key
+            player.runs = self.runs
             player.is_private = self.is_private
         return players
 

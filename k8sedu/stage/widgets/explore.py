@@ -292,7 +292,12 @@ class Explorer(Player):
         return None
 
     def save(
-        self, path: str | os.PathLike[str], *, live: bool = True, **options: Unpack[Choices]
+        self,
+        path: str | os.PathLike[str],
+        *,
+        live: bool = True,
+        force: bool = False,
+        **options: Unpack[Choices],
     ) -> Path:
         """Save the lab with all its actions as one HTML file that runs in any browser.
 
@@ -302,14 +307,15 @@ class Explorer(Player):
             path: the file to write.
             live: with False, save only the film (200 kB). This also happens if the lab depends on
                 your own Python objects, or if Python for browsers is not available.
+            force: as in `Player.save`.
             options: those of `Player.save`.
         """
         from k8sedu.stage.export import formats
 
         if options or not live or formats.format_of(path) is not formats.HTML:
-            return super().save(path, **options)
+            return super().save(path, force=force, **options)
         page, problem = self._build_saved_page()
-        write_whole(Path(path), page)
+        write_whole(Path(path), page, private=self.is_private)
         if problem:
             warn_user(f"{path} is only an animation: {problem}")
         return Path(path)

@@ -39,6 +39,7 @@ from k8sedu.stage.animation.long_runs import find_key_steps, is_long
 from k8sedu.stage.animation.pacing import find_telling_sentence
 from k8sedu.stage.browser.embedding import page_of, page_part, script_element, summary_of
 from k8sedu.stage.browser.encoding import Encoder, add_phone, add_slides, encode
+from k8sedu.stage.browser.masking import list_runs, mask_secrets
 from k8sedu.stage.browser.patches import Encoded, encode_all_frames, next_film
 from k8sedu.stage.browser.source import module
 from k8sedu.stage.browser.stretches import encode_key_steps, encode_stretch
@@ -124,6 +125,8 @@ class Player(ConnectedWidget):
     write_origin: ClassVar[OriginWriter | None] = None
     """Returns the attribute with which a live deck opens a film as a lab; see `slides.live`."""
     origin: Origin | None = None
+    runs: tuple[Trace, ...] = ()
+    """The runs that the animation shows, if `origin` does not name them."""
     unedited: "Player | None" = None  # quoted, because traitlets reads it at once
     """The player from which `edit` has taken the steps."""
     _sent: Encoded | None = None
@@ -282,10 +285,13 @@ class Player(ConnectedWidget):
     @doing(DRAWING)
     def to_html(self) -> str:
         """Return the film as one HTML page that works without a network, and fits any iframe."""
-        return page_of(self.film, self.page_part())
+        film = mask_secrets(self)
+        return page_of(film, self.page_part() if film is self.film else page_part(film))
 
     @guard_memory()
-    def save(self, path: str | os.PathLike[str], **options: Unpack[Choices]) -> Path:
+    def save(
+        self, path: str | os.PathLike[str], *, force: bool = False, **options: Unpack[Choices]
+    ) -> Path:
         """Write the animation atomically, in the format that the suffix of `path` names.
 
         | suffix | content |
@@ -298,11 +304,15 @@ class Player(ConnectedWidget):
 
         The options are those of `edit`, and `language`, `theme`, `step=12`, `title=False`,
         `caption=False`, `short=True` and `width` in pixels. `captions()` lists the steps.
+        The values of Secrets are masked. Only `force=True` replaces a presentation of your own.
         """
         from k8sedu.stage.export import formats
 
+        if not force:
+            formats.expect_replaceable(path)
         if options or formats.format_of(path) is not formats.HTML:
-            return formats.save(self.film, path, options_of(options), private=self.is_private)
+            film = mask_secrets(self)
+            return formats.save(film, path, options_of(options), private=self.is_private)
         write_whole(Path(path), self.to_html(), private=self.is_private)
         return Path(path)
 
@@ -335,6 +345,7 @@ class Player(ConnectedWidget):
         player = Player(pages.excerpt())
         player.unedited = self
         player.origin = self.origin
+        player.runs = list_runs(self)
         player.is_private = self.is_private
         return player
 
@@ -346,6 +357,7 @@ class Player(ConnectedWidget):
         short = self.film.lecture or self.film
         player = Player(replace(short, language=film.language or short.language, theme=film.theme))
         player.origin = self.origin
+        player.runs = list_runs(self)
         player.is_private = self.is_private
         return player
 

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from k8sedu.host.files import read_progress, write_whole
+from k8sedu.text.secret_values import list_secrets
 
 FILE = ".k8sedu-laboratories.json"
 FORMAT = 1
@@ -63,7 +64,8 @@ class Session:
                 sessions[self.key] = rows
                 runs[self.key] = digest
             record = {"format": FORMAT, "sessions": sessions, "runs": runs}
-            write_whole(self._file, json.dumps(record, ensure_ascii=False) + "\n")
+            text = json.dumps(record, ensure_ascii=False) + "\n"
+            write_whole(self._file, text, private=bool(list_secrets(rows)))
         except OSError:
             return
 

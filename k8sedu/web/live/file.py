@@ -11,6 +11,7 @@ from pathlib import Path
 from k8sedu.host.files import write_whole
 from k8sedu.host.suffixes import suffix_for
 from k8sedu.language import language, localize
+from k8sedu.stage.browser.masking import find_masks, map_markup
 from k8sedu.stage.widgets.explore import Explorer
 from k8sedu.stage.widgets.run_recipes import find_page_recipe
 from k8sedu.web.live.bundle import NAME, list_required_scripts, scripts
@@ -31,7 +32,11 @@ def save(
         RecipeError, PyodideError: for the same reasons as `live_page`.
     """
     suffix_for("a live lab", path, (".html", ".htm"))
-    write_whole(Path(path), live_page(laboratory, pyodide_folder=pyodide_folder))
+    write_whole(
+        Path(path),
+        live_page(laboratory, pyodide_folder=pyodide_folder),
+        private=laboratory.is_private,
+    )
     return Path(path)
 
 
@@ -57,6 +62,8 @@ def live_page(laboratory: Explorer, *, pyodide_folder: Path | None = None) -> st
             f"a page cannot open {laboratory!r}, expected one of {', '.join(LABORATORIES)}; its own"
             " `save` writes an animation"
         )
+    if masks := find_masks(laboratory):
+        film = map_markup(film, masks.apply)
     film = film.replace(LIVE, f'{LIVE} data-step="{laboratory.step}"', 1)
     page_language = laboratory.film.language or language()
     title = laboratory.film.title

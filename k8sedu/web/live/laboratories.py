@@ -23,9 +23,11 @@ from k8sedu.errors import K8sEduError
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import Words, language
 from k8sedu.sim.pins import drop_pins
+from k8sedu.stage.browser.masking import map_strings
 from k8sedu.stage.widgets.explore import OTHER_RUN, Explorer, Recipe
 from k8sedu.stage.widgets.run_recipes import FROM_RUN, unpack_argument
 from k8sedu.stage.widgets.stored_forms import has_other_run
+from k8sedu.text.secret_masks import Masks
 from k8sedu.trace import Trace
 from k8sedu.web.live.cells import run
 from k8sedu.web.live.limits import set_limits
@@ -238,7 +240,12 @@ class PageLabs:
         # The widget sends its messages through `tell`.
         laboratory.tell = lambda kind, content: self._send_to_page(key, kind, content)
 
-    def _send_to_page(self, key: str, kind: str, content: object) -> None:
+    def _send_to_page(self, key: str, kind: str, content: Any) -> None:
+        recipe = content.get("recipe") if kind == "state" else kind == "recipe" and content
+        if recipe and (masks := Masks(json.loads(recipe))):
+            # The reader's own work keeps the values of Secrets, but a shared address does not.
+            masked = json.dumps(map_strings(json.loads(recipe), masks.apply))
+            self.post(json.dumps([key, "state", {"masked": {recipe: masked}}]))
         if kind != "state" or content != self._echo:
             self.post(json.dumps([key, kind, content]))
 

@@ -20,6 +20,7 @@ from k8sedu.language import Words, language, using_language
 from k8sedu.markup.notebook import Cell
 from k8sedu.stage.browser.encoding import encode
 from k8sedu.stage.widgets.run_recipes import FROM_RUN
+from k8sedu.text.secret_values import MASK
 from k8sedu.web.live.examples import example_for, example_in
 from k8sedu.web.live.laboratories import LABORATORIES, open_from_recipe
 from k8sedu.web.live.pyodide import VERSION
@@ -130,10 +131,17 @@ def _reproduces_film(recipe: str, html: str) -> bool:
             recipe_film = json.loads(json.dumps(encode(open_from_recipe(recipe).film)))
         except K8sEduError:  # such as a run that needs a function of the author's
             return False
-    page_film = json.loads(gzip.decompress(base64.b64decode(packed[1])))
+    page_text = gzip.decompress(base64.b64decode(packed[1])).decode()
+    page_film = json.loads(page_text)
+    if MASK.format("") in page_text:  # its texts were laid out for the real values of Secrets
+        return _list_moments(page_film) == _list_moments(recipe_film)
     if "phone" not in page_film:  # an output that was saved in Jupyter
         recipe_film.pop("phone", None)
     return _clear_start_step(page_film) == _clear_start_step(recipe_film)
+
+
+def _list_moments(film: dict[str, Any]) -> list[tuple[int, str]]:
+    return [(frame["t"], frame["k"]) for frame in film["frames"]]
 
 
 def _clear_start_step(film: dict[str, Any]) -> dict[str, Any]:

@@ -16,6 +16,7 @@ import threading
 import warnings
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -50,6 +51,7 @@ SETUP_CELLS = (
 """Two cells that run before the notebook. The cells are separate, because Jupyter configures
 matplotlib after the first one.
 """
+LAST_CELL = "from k8sedu.web.pages import kernel as _kernel; _kernel.report_secret_inputs()"
 
 
 def ignore_progress(done: int, total: int) -> None:
@@ -118,10 +120,11 @@ def execute(
     ]
     setup_cells[-1].source += f"\n{setup_code}"
     count = len(notebook.cells)
-    notebook.cells = [*setup_cells, *notebook.cells]
+    notebook.cells = [*setup_cells, *notebook.cells, untyped_nbformat.v4.new_code_cell(LAST_CELL)]
 
     def report_cell(cell_index: int, **_: object) -> None:
-        on_progress(max(0, cell_index - len(SETUP_CELLS) + 1), count)
+        if (done := cell_index - len(SETUP_CELLS) + 1) <= count:
+            on_progress(max(0, done), count)
 
     client = NotebookClient(
         notebook,
@@ -140,11 +143,14 @@ def execute(
         # On Windows, pyzmq reports that it has started a thread, which works well.
         warnings.filterwarnings("ignore", "Proactor event loop", RuntimeWarning)
         _run_cells(client, path)
-    notebook.cells = notebook.cells[len(SETUP_CELLS) :]
+    *notebook.cells, last_cell = notebook.cells[len(SETUP_CELLS) :]
+    report = next(output for output in last_cell.outputs if "data" in output)
+    secret_inputs = tuple(json.loads(report.data["text/plain"]))
     for cell in notebook.cells:
         # Otherwise, a cell that the run skipped would be reported as not yet run.
         cell.pop("execution_count", None)
-    return prepare_for_publishing(notebook_from_json(notebook, original.path))
+    executed = replace(notebook_from_json(notebook, original.path), secret_inputs=secret_inputs)
+    return prepare_for_publishing(executed)
 
 
 def _ignore_installed_kernels(client: Any) -> None:

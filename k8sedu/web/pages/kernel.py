@@ -7,6 +7,8 @@ shows, so it also serves as alternative text.
 Left out: converting pictures from other libraries, which keep their own format.
 """
 
+import gc
+import json
 from typing import Any
 
 from matplotlib.figure import Figure
@@ -18,6 +20,8 @@ from k8sedu.language import language as choose
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.figure_alternatives import describe_figure
 from k8sedu.stage.scenes.theme import colour
+from k8sedu.text.secret_values import list_secrets
+from k8sedu.trace import Trace
 
 
 def speak(language: str | None) -> None:
@@ -83,6 +87,15 @@ def render_svg_with_alt(figure: Figure) -> tuple[str, dict[str, str]]:
     """
     alt = describe_figure(figure)
     return charts.svg(figure), {"alt": alt} if alt else {}
+
+
+def report_secret_inputs() -> None:
+    """Show the parameters of all runs with a Secret as JSON. A value may have come from a file or
+    from the environment, and a run may belong only to an animation.
+    """
+    parameters = (item.parameters for item in gc.get_objects() if type(item) is Trace)
+    text = json.dumps(list(filter(list_secrets, parameters)), default=repr)
+    display({"text/plain": text}, raw=True)
 
 
 def keep_phone_layouts() -> None:

@@ -13,17 +13,18 @@ Left out: running the lesson's cells again, except the code of a task. That need
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from html import escape
 from importlib.resources import files
 from typing import Literal
 
+from k8sedu.course.source import BEGIN
 from k8sedu.course.steps.card import PAGE_SCRIPT, WORDS
 from k8sedu.language import Words
 from k8sedu.markup import charts
 from k8sedu.markup.branding import Branding, branding_of
 from k8sedu.markup.embedding import write_drawings_as_text
-from k8sedu.markup.notebook import HIDDEN_INPUT, LEFT_OUT, Notebook
+from k8sedu.markup.notebook import HIDDEN_INPUT, LEFT_OUT, Cell, Notebook
 from k8sedu.markup.prose import highlight_code, plain, require_offline
 from k8sedu.stage.browser.repeats import deduplicate_films
 from k8sedu.stage.browser.source import live_script, page_script
@@ -32,6 +33,7 @@ from k8sedu.web.live.bundle import list_required_scripts
 from k8sedu.web.live.markup import CODE, LIVE, add_code_cells, lesson_part, make_live, notice
 from k8sedu.web.live.task_markup import connect_tasks
 from k8sedu.web.pages.cells import Content, contents_of
+from k8sedu.web.pages.masking import mask_notebook
 from k8sedu.web.pages.outputs import CARD, FOLD
 from k8sedu.web.pages.palette import variables
 
@@ -64,6 +66,7 @@ def page_of(
     branding: Branding | None = None,
 ) -> tuple[str, list[str]]:
     """Return a notebook with outputs as HTML, and remarks for its author."""
+    notebook = mask_notebook(_remove_skipped_cells(notebook))
     around = around or Surroundings()
     language = language or notebook.language
     # A page always has the drawings of both themes; its style sheet chooses between them.
@@ -95,6 +98,19 @@ def page_of(
         ),
         remarks,
     )
+
+
+def _remove_skipped_cells(notebook: Notebook) -> Notebook:
+    """Tag the cells that a deck skips as removed. A lesson gives its tasks the slide type `skip`,
+    so there only the tag counts.
+    """
+    is_lesson = any(cell.id == BEGIN for cell in notebook.cells)
+
+    def remove_if_skipped(cell: Cell) -> Cell:
+        is_skipped = "skip" in cell.tags if is_lesson else cell.is_marked_as("skip")
+        return replace(cell, metadata={"tags": LEFT_OUT}) if is_skipped else cell
+
+    return replace(notebook, cells=tuple(map(remove_if_skipped, notebook.cells)))
 
 
 def _report_labs_not_live(contents: Sequence[Content], parts: Sequence[str]) -> list[str]:
@@ -178,13 +194,23 @@ def _read_asset(name: str) -> str:
 def _render_cell(content: Content, code_language: str, language: str, *, is_live: bool) -> str:
     cell = content.cell
     if cell.kind == "markdown":
-        html = "".join(result.html for result in content.results)
+        html = _fold_tagged_answer(
+            cell, "".join(result.html for result in content.results), language
+        )
         return f'<section class="prose" id="{escape(cell.id, quote=True)}">{html}</section>'
     if not cell.source.strip():
         return ""
     code = "" if cell.is_marked_as(*HIDDEN_INPUT) else highlight_code(cell.source, code_language)
     results = _fold_answer(_render_results(content, is_live=is_live), language)
-    return f'<section class="cell" id="{escape(cell.id, quote=True)}">{code}{results}</section>'
+    html = _fold_tagged_answer(cell, code + results, language)
+    return f'<section class="cell" id="{escape(cell.id, quote=True)}">{html}</section>'
+
+
+def _fold_tagged_answer(cell: Cell, html: str, language: str) -> str:
+    """Let the reader think first, as the audience of a deck does."""
+    if not cell.is_marked_as("answer"):
+        return html
+    return f"<details {FOLD}><summary>{WORDS['fold'].in_(language)}</summary>{html}</details>"
 
 
 def _fold_answer(results: Sequence[str], language: str) -> str:

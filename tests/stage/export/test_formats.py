@@ -37,6 +37,23 @@ def test_the_suffix_chooses_the_format(suffix: str, tmp_path: Path) -> None:
     assert os.name == "nt" or path.stat().st_mode & 0o077 == 0
 
 
+def test_a_presentation_with_work_in_it_is_kept(tmp_path: Path) -> None:
+    """An unedited export is replaced, but neither a talk nor an export with a further slide."""
+    from pptx import Presentation
+
+    player = Player(relay(2))
+    player.save(tmp_path / "export.pptx")
+    path = player.save(tmp_path / "export.pptx")
+    for talk in (Presentation(str(path)), Presentation()):
+        talk.slides.add_slide(talk.slide_layouts[0])
+        talk.save(str(path))
+        before = path.read_bytes()
+        with pytest.raises(K8sEduError, match="choose another name, or replace it with force=True"):
+            player.save(path)
+        assert path.read_bytes() == before
+    assert ANIMATION.has_form(player.save(path, force=True).read_bytes())
+
+
 def test_a_lab_saves_its_animation_in_other_formats(tmp_path: Path) -> None:
     """Only its HTML page is live."""
     lab = mesos.lab()

@@ -4,6 +4,7 @@ from pathlib import Path
 from support.sample_film import specimen
 
 from k8sedu.course import sketch
+from k8sedu.course.source import BEGIN
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.raft.views import role_diagram
 from k8sedu.stage import Player
@@ -25,7 +26,7 @@ def notebook(*cells: Cell, folder: str = ".") -> Notebook:
 
 def test_a_page_reads_from_top_to_bottom() -> None:
     """Text, code and results are in the notebook's order, without notes, hidden code and removed
-    cells.
+    or skipped cells. An answer is folded.
     """
     cells = [
         Cell("a", "markdown", "# A lesson"),
@@ -40,6 +41,8 @@ def test_a_page_reads_from_top_to_bottom() -> None:
         Cell("d", "code", "removed = 1", {"tags": ["remove-cell"]}),
         Cell("e", "markdown", "for the lecturer", {"slideshow": {"slide_type": "notes"}}),
         Cell("f", "markdown", "not on a slide", {"slideshow": {"slide_type": "skip"}}),
+        Cell("g", "code", "skipped = 1", {"tags": ["skip"]}),
+        Cell("h", "markdown", "n3 leads", {"tags": ["answer"]}),
     ]
     page, remarks = page_of(notebook(*cells))
     places = [
@@ -48,14 +51,27 @@ def test_a_page_reads_from_top_to_bottom() -> None:
             "<h1>A lesson</h1>",
             ">visible<",
             "printed",
-            "not on a slide",
+            "<summary>See what happens</summary><p>n3 leads",
             "<code>lesson.ipynb</code>",
         )
     ]
     assert -1 not in places
     assert places == sorted(places)
-    assert re.findall(r"hidden<|removed<|for the lecturer", page.partition("<body")[2]) == []
+    assert (
+        re.findall(
+            r"hidden<|removed<|skipped<|the lecturer|not on a slide", page.partition("<body")[2]
+        )
+        == []
+    )
     assert remarks == []
+
+
+def test_a_lesson_keeps_its_tasks() -> None:
+    """They have the slide type `skip` for other programs."""
+    task = Cell("task", "markdown", "Crash n1.", {"slideshow": {"slide_type": "skip"}})
+    draft = Cell("draft", "markdown", "Not yet.", {"tags": ["skip"]})
+    page, _ = page_of(notebook(Cell(BEGIN, "code", "", {"tags": ["remove-cell"]}), task, draft))
+    assert ("Crash n1." in page, "Not yet." in page) == (True, False)
 
 
 def test_films_play_and_nothing_is_fetched() -> None:
