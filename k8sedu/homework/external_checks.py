@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.external_cells import build_files, name_file
 from k8sedu.host.running_notebook import NOTEBOOK_PATHS
 from k8sedu.language import Words
@@ -95,7 +94,7 @@ def _find_built_in_code(file: str) -> str:
     from k8sedu.homework.submissions import sources  # slow to import, and rarely needed
 
     for name in sources.list_built_in_assignments():
-        for path in sources.releases(name):
-            if content := build_files(nb.read(path)).get(file):
+        for notebook in sources.list_editions(name):
+            if content := build_files(notebook).get(file):
                 return content.decode()
     return ""

@@ -103,15 +103,11 @@ def command(
         read_platform_table,
         record_platform_rows,
     )
-    from k8sedu.homework.assignment import assignment, companion_files
     from k8sedu.homework.record.deadlines import find_open_deadline
     from k8sedu.homework.reports import export
-    from k8sedu.homework.submissions import sources
 
     if form == "gradescope-autograder" and _is_assignment(grades):
-        source = sources.find(str(grades))
-        homework = assignment.load(source)
-        outputs().reads(*companion_files.paths_of(homework.notebook, source))
+        homework = _load_assignment(grades, options["secret"])
         _write_autograder(output, homework, options["secret"], (), by_edition=not grades.is_file())
         return
     store = open_results(grades, must_be_finished=not options["unfinished"])
@@ -296,6 +292,22 @@ def _print_skipped(
         )
 
 
+def _load_assignment(source: Path, secret: Path) -> Assignment:
+    """Return the assignment in a file, or one of the course's own as this class has received it."""
+    from k8sedu.homework.assignment import assignment, companion_files, seeds
+    from k8sedu.homework.submissions import class_variant, kept_notebooks, sources
+
+    path = sources.find(str(source))
+    if not source.is_file():
+        return class_variant.load_for_course(path.stem, "en", secret, seeds.read_secret(secret))
+    homework = assignment.load(path)
+    outputs().reads(*companion_files.paths_of(homework.notebook, path))
+    kept = class_variant.read_sample(kept_notebooks.list_kept_notebooks(secret, homework.name))
+    if class_variant.has_only_variants(kept):
+        class_variant.expect_variant(homework, kept, secret)
+    return homework
+
+
 def _write_autograder(
     output: Path | None,
     assignment: Assignment,
@@ -316,7 +328,7 @@ def _write_autograder(
 
     target = claim(output or Path("autograder.zip"), own_files.AUTOGRADER)
     kept = read_kept_editions(assignment.name, secret)
-    editions = variants.published_editions(assignment, kept) if by_edition else None
+    editions = variants.select_autograded_editions(assignment, kept) if by_edition else None
     package = autograder.package(
         assignment,
         seeds.read_secret(secret),

@@ -10,13 +10,14 @@ from k8sedu.cli.homework.graded import table_for
 from k8sedu.cli.output import note
 from k8sedu.homework.assignment.assignment import Assignment, assemble
 from k8sedu.homework.assignment.released_by import has_current_questions, is_this_release
+from k8sedu.homework.assignment.variants import is_variant
 from k8sedu.homework.marking import class_release, editions, input_files
 from k8sedu.homework.marking.corrected_parts import apply_corrections
 from k8sedu.homework.marking.own_edition import Editions
 from k8sedu.homework.record.attempts import choose_attempt
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports.variants import published_editions
-from k8sedu.homework.submissions import roster, sources
+from k8sedu.homework.submissions import class_variant, roster, sources
 from k8sedu.homework.submissions.owners import Owner
 
 
@@ -47,14 +48,14 @@ def load_editions(
         OtherReleaseError: this k8sedu cannot run the questions of a class of an earlier `release`.
     """
     if is_this_release(release):
-        return _load_current_version(options, entries, store)
+        return _load_current_version(options, entries, store, release)
     has_copy = (store.folder / sources.SAVED_ASSIGNMENT_FILE).is_file()
     source = click.get_current_context().params["source"]  # as typed, not as saved
     if has_copy and not source:
         assignment, published = _load_graded_version(options, store)
     else:
         try:
-            assignment, published = _load_current_version(options, entries, store)
+            assignment, published = _load_current_version(options, entries, store, release)
         except sources.MissingEditionError:
             cause = "this k8sedu no longer has its questions"
             raise class_release.refuse_upgrade(cause, release) from None
@@ -79,7 +80,7 @@ def _load_graded_version(options: dict[str, Any], store: Store) -> tuple[Assignm
 
 
 def _load_current_version(
-    options: dict[str, Any], entries: Sequence[roster.Entry], store: Store
+    options: dict[str, Any], entries: Sequence[roster.Entry], store: Store, release: str
 ) -> tuple[Assignment, Editions]:
     source = options["source"]
     if not source and (missing_name := editions.name_missing_notebook(store)):
@@ -100,6 +101,11 @@ def _load_current_version(
     published = _find_published(options, assignment, store)
     if published.notebooks:
         assignment = published.most_common(assignment, notebooks, store.readable())
+        if is_this_release(release):
+            assignment = _keep_to_variant(assignment, options["secret"], store)
+    elif source:
+        sample = class_variant.read_sample(notebooks)
+        class_variant.expect_variant(assignment, sample, options["secret"])
     options["editions"] = list(published.notebooks)
     options["notebook"] = editions.locate_notebook(store, assignment, source)
     options["notebook_cells"] = input_files.hash_notebook(store, options["notebook"])
@@ -114,6 +120,18 @@ def _load_current_version(
     elif not source and not store.assignment:
         _note_changed_edition(assignment, owners, is_own=bool(options["notebook"]))
     return assignment, published
+
+
+def _keep_to_variant(most_common: Assignment, secret: Path, store: Store) -> Assignment:
+    """Return the class's edition. The public original does not become that edition just because
+    most of the submissions so far were made from it.
+    """
+    kept = editions.read_kept_editions(most_common.name, secret)
+    if is_variant(most_common.notebook) or not class_variant.has_only_variants(kept):
+        return most_common
+    if most_common.edition == store.facts.policy.edition:
+        return most_common  # the class has the original, and only a late student has the variant
+    return assemble(kept[-1])
 
 
 def _note_changed_edition(assignment: Assignment, owners: Sequence[Owner], *, is_own: bool) -> None:

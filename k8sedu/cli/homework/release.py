@@ -4,7 +4,7 @@ compute each student's parameters again.
 """
 
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -75,8 +75,9 @@ def command(
     With a class list, each student gets different parameters, in OUTPUT/STUDENT/ASSIGNMENT.ipynb.
     Without one, all students get the same notebook.
 
-    The instructor's notebook and the version of k8sedu are kept beside the secret, in
-    course.released.
+    The solutions of the course's assignments are public, so a new class gets the variant that its
+    secret chooses. The instructor's notebook and the version of k8sedu are kept beside the secret,
+    in course.released.
 
     To add a late student, run the command again. The course's assignments keep the edition that is
     already in OUTPUT. If you have changed your own NOTEBOOK since, name that student with --student
@@ -88,20 +89,24 @@ def command(
     With --for moodle, upload the archive to the assignment with "Upload multiple feedback files in
     a zip".
     """
-    from k8sedu.homework.assignment import assignment, parts
+    from k8sedu.homework.assignment import assignment, parts, seeds
     from k8sedu.homework.assignment.companion_files import paths_of
     from k8sedu.homework.reports import own_files, release, sending
     from k8sedu.homework.submissions import roster
 
     _check_options(check=check, seed_count=seed_count, questions=questions)
     path = _find_notebook(notebook, language)
-    if check:
-        _expect_no_faults(path, _find_all_faults(path, seed_count))
-        return
     is_built_in = not Path(notebook).is_file()
-    if is_built_in and not outputs().force:
-        path = _edition_of_class(path, output, secret, language)
-    homework = assignment.load(path)
+    if check:
+        _check_assignment(path, seed_count, language, is_built_in=is_built_in)
+        return
+    # A new secret is written only when nothing can stop the release any more.
+    key = seeds.read_secret(secret) if secret.exists() else seeds.generate_secret()
+    homework = (
+        _load_edition_of_class(notebook, language, secret, key, output)
+        if is_built_in
+        else assignment.load(path)
+    )
     if questions:
         homework = parts.part_of(homework, questions, suffix="zh" if language == "zh" else "")
         if not is_built_in:
@@ -119,11 +124,15 @@ def command(
     part = claim(Path(homework.notebook.name), own_files.PART, content) if questions else None
     if part or not is_built_in:
         _print_notes_for_author(homework)
-    secret_key = _keep_for_grading(homework, secret)
+    secret_key = _keep_for_grading(homework, secret, key)
     ids_with_progress = iterate_with_progress(student_ids, len(student_ids), "notebook")
     paths = release.release(homework, ids_with_progress, output, secret=secret_key)
-    notebooks = plural(len(paths), "notebook")
-    click.echo(f"{output}: {notebooks} of {homework.name}, {_describe_edition(homework)}")
+    click.echo(
+        f"{output}: {plural(len(paths), 'notebook')} of {homework.name},"
+        f" {_describe_edition(homework)}"
+    )
+    if is_built_in:
+        _print_changed_questions(homework, notebook, secret)
     if part:
         write_private(part, content)
         note(f"created {part}, which has the solutions. Keep it: you need it to grade this part")
@@ -132,7 +141,7 @@ def command(
         click.echo(f"{archive}: {plural(count, 'notebook')} for Moodle to distribute")
 
 
-def _keep_for_grading(homework: Assignment, secret: Path) -> bytes:
+def _keep_for_grading(homework: Assignment, secret: Path, new_key: bytes) -> bytes:
     """Keep the instructor's notebook beside the secret. Return the secret, which may be new."""
     from k8sedu.homework.assignment.seeds import secret_at
     from k8sedu.homework.submissions.kept_notebooks import keep_notebook, locate_kept_folder
@@ -142,7 +151,7 @@ def _keep_for_grading(homework: Assignment, secret: Path) -> bytes:
             f"created {secret}. Keep it and {locate_kept_folder(secret)}: you need them to grade the"
             " submissions"
         )
-    key = secret_at(secret)
+    key = secret_at(secret, new_key)
     keep_notebook(homework, secret)
     return key
 
@@ -201,30 +210,49 @@ def _read_class(path: Path | None, platform: str | None) -> tuple[Student, ...]:
     return students
 
 
-def _edition_of_class(current: Path, folder: Path, secret: Path, language: str) -> Path:
-    """Return the edition of one of the course's assignments that was already released into a
-    folder, so that a student who joins later gets the same questions as the others.
+def _load_edition_of_class(
+    name: str, language: str, secret: Path, key: bytes, folder: Path
+) -> Assignment:
+    """Return one of the course's assignments for a class. An edition that was already released into
+    the folder comes first, so that a student who joins later gets the same questions as the others.
     """
     from statistics import mode
 
     from k8sedu.homework.assignment import assignment
-    from k8sedu.homework.submissions import kept_notebooks, owners, sources
+    from k8sedu.homework.submissions import class_variant, kept_notebooks, owners
 
-    editions = [
-        owners.read_owner(path).edition for path in sorted(folder.glob(f"*/{current.name}"))
-    ]
+    current = class_variant.load_for_course(name, language, secret, key, folder)
+    editions = [owners.read_owner(path).edition for path in sorted(folder.glob(f"*/{name}.ipynb"))]
     # If the folder has several editions, the most common one counts.
     edition = mode(editions or [""])
-    kept = kept_notebooks.find_kept_notebook(secret, current.stem, edition)
-    if kept is None or sources.find_edition(current.stem, edition):
+    kept = kept_notebooks.find_kept_notebook(secret, name, edition)
+    if kept is None or edition == current.edition or outputs().force:
         return current
-    if assignment.load(kept).language != language:
+    earlier = assignment.load(kept)
+    if earlier.language != language:
         return current
     note(
-        f"using the earlier edition of {current.stem} that is already in {folder}; for the newest"
+        f"using the earlier edition of {name} that is already in {folder}; for the newest"
         " one, use another folder or --force"
     )
-    return kept
+    return earlier
+
+
+def _print_changed_questions(homework: Assignment, name: str, secret: Path) -> None:
+    """Say how one of the course's assignments differs from the public one."""
+    from k8sedu.homework.assignment.variants import combine_changes, is_variant
+    from k8sedu.homework.submissions import kept_notebooks, sources
+
+    changed = {change.question for change in combine_changes(sources.read_changes(name))[0]}
+    ids = ", ".join(question.id for question in homework.questions if question.id in changed)
+    if ids and is_variant(homework.notebook):
+        kept = kept_notebooks.find_kept_notebook(secret, homework.name, homework.edition)
+        note(f"this class has a variant that changes {ids}; its solutions are in {kept}")
+    elif ids:
+        note(
+            f"this class keeps the original questions of {name}, whose solutions are public; a class"
+            " with a new secret gets a variant"
+        )
 
 
 def _expect_this_release(name: str, folder: Path) -> None:
@@ -291,6 +319,7 @@ def _find_all_faults(path: Path, count: int | None) -> list[str]:
     the other questions from being tried.
     """
     from k8sedu.homework.assignment import assignment, companion_files, notebook
+    from k8sedu.homework.reports.trial import wrong_answers
 
     source = notebook.parse(companion_files.read(path, is_instructors=True), name=path.name)
     if faults := list(assignment.faults(source)):
@@ -300,11 +329,28 @@ def _find_all_faults(path: Path, count: int | None) -> list[str]:
         return list(invalid_tests.values())
     invalid_questions = {cell.question for cell in source.cells if cell.grade_id in invalid_tests}
     homework = assignment.assemble(valid_part)
-    return [*invalid_tests.values(), *_run_trial_grading(homework, path, count, invalid_questions)]
+    trial_faults = _run_trial_grading(homework, wrong_answers(path), count, invalid_questions)
+    return [*invalid_tests.values(), *trial_faults]
+
+
+def _check_assignment(path: Path, count: int | None, language: str, *, is_built_in: bool) -> None:
+    """Check an assignment, and for one of the course's, each variant that a secret may choose."""
+    from k8sedu.homework.assignment.assignment import assemble
+    from k8sedu.homework.submissions.sources import list_variants
+
+    _expect_no_faults(path, _find_all_faults(path, count))
+    variants = list_variants(path.stem, language) if is_built_in else []
+    for number, variant in enumerate(variants, 1):
+        click.echo(f"variant {number}:")
+        # The misconceptions are answers to the original questions.
+        _expect_no_faults(path, _run_trial_grading(assemble(variant), {}, count, set()))
 
 
 def _run_trial_grading(
-    homework: Assignment, path: Path, count: int | None, invalid_questions: set[str]
+    homework: Assignment,
+    wrong_answers: dict[str, Any],
+    count: int | None,
+    invalid_questions: set[str],
 ) -> list[str]:
     """Grade the submissions of simulated students, and return the assignment's faults that this
     reveals. This takes seconds, or minutes if the assignment simulates clusters. The grades of
@@ -325,8 +371,7 @@ def _run_trial_grading(
         click.echo(f"note: {advice}")
     for sentence in lab_tests.describe_tests_of_labs(homework):
         click.echo(f"note: {sentence}")
-    wrong_answers = trial.wrong_answers(path)
-    answers = trial.misconceptions(wrong_answers, path.stem)
+    answers = trial.misconceptions(wrong_answers, homework.name)
     # One seed is enough unless the students get different parameters.
     can_vary = homework.is_seeded or not homework.is_live
     is_seeded = can_vary and (bool(count) or trial.reads_the_seed(homework))

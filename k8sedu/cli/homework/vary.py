@@ -25,19 +25,16 @@ def command(name: str, seed: str | None, output: Path | None, language: str) -> 
     import re
     import secrets
 
-    from k8sedu.homework.assignment import notebook
     from k8sedu.homework.reports import own_files, variants
     from k8sedu.outputs.private import write_private
 
     seed = seed or secrets.token_hex(2)
     if not re.fullmatch(r"\w+", seed):
         raise click.BadParameter(f"{seed!r}, expected a word", param_hint="--seed")
-    variant = variants.make_variant(name, seed=seed, language=language)
     target = output or Path(f"{name}-{seed}.ipynb")
-    variant.data["metadata"]["k8sedu"]["homework"]["name"] = (
-        target.stem
-    )  # `grade` looks for this file
-    content = notebook.to_text(variant.data).encode()
+    # `grade` looks for a file with the variant's name.
+    variant = variants.make_variant(name, seed=seed, language=language, new_name=target.stem)
+    content = variant.notebook.content
     write_private(claim(target, own_files.VARIANT, content), content)
     click.echo(
         f"{target}: {plural(len(variant.rules), 'question')} of {name}"

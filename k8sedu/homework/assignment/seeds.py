@@ -62,8 +62,13 @@ def read_secret(path: Path) -> bytes:
     return secret
 
 
-def secret_at(path: Path) -> bytes:
-    """Return the secret in a file; if the file does not exist, create it with a new secret."""
+def generate_secret() -> bytes:
+    """Return a secret for a new course."""
+    return secrets.token_hex(32).encode()
+
+
+def secret_at(path: Path, new: bytes = b"") -> bytes:
+    """Return the secret in a file; if the file does not exist, create it with a `new` secret."""
     if not path.exists():
-        create_private(path, f"{secrets.token_hex(32)}\n".encode())
+        create_private(path, (new or generate_secret()) + b"\n")
     return read_secret(path)

@@ -27,6 +27,7 @@ from k8sedu.homework.assignment import companion_files, drafts, parts
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, assemble, load
 from k8sedu.homework.assignment.notebook import Notebook
+from k8sedu.homework.assignment.variants import is_variant
 from k8sedu.homework.submissions import sources
 from k8sedu.homework.submissions.owners import Owner
 
@@ -88,6 +89,8 @@ def _follow_whole(part: Assignment, path: Path, results: Path, owners: Sequence[
     name, questions = parts.split_name(part)
     notebook = nb.read(path) if path.is_file() else part.notebook
     origin = parts.read_origin(notebook)
+    if is_variant(notebook) and not origin.whole and name in sources.list_built_in_assignments():
+        return Choice(part)  # a file with the name of its whole may be the original
     seal = parts.seal_of(notebook)
     last_correction = _load_last_correction(results, seal)
     try:

@@ -46,6 +46,7 @@ from k8sedu.homework.assignment.values import (
     write_into_answer,
     write_into_prose,
 )
+from k8sedu.homework.assignment.variants import VARIANT_OF, is_variant
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
 from k8sedu.language import using_language
@@ -81,6 +82,8 @@ def make_student_notebook(assignment: Assignment, *, student: str, seed: int) ->
     metadata.pop("celltoolbar", None)
     metadata.pop("widgets", None)  # their saved state has the outputs of solutions
     homework = {"name": assignment.name, "student": student, "edition": assignment.edition}
+    if is_variant(assignment.notebook):
+        homework[VARIANT_OF] = assignment.notebook.homework[VARIANT_OF]
     metadata["k8sedu"] = {"homework": {**homework, RELEASE_KEY: k8sedu.__version__}}
     _expect_no_leak(assignment, data)
     return data

@@ -18,7 +18,6 @@ from k8sedu.homework.assignment.assignment import (
     REFERENCE,
     AssignmentError,
     assemble,
-    load,
 )
 from k8sedu.homework.assignment.checking import UNANSWERED, append_hint, describe_pass_count
 from k8sedu.homework.assignment.external_cells import find_loaded_file
@@ -71,7 +70,7 @@ def _release_built_in_edition(submitted: Notebook, student: str, seed: int) -> N
     source = find_edition(str(homework.get("name")), str(homework.get("edition")))
     if source is None:
         return None
-    text = nb.to_text(make_student_notebook(load(source), student=student, seed=seed))
+    text = nb.to_text(make_student_notebook(assemble(source), student=student, seed=seed))
     return nb.parse(text.encode(), name=submitted.name)
 
 

@@ -15,13 +15,15 @@ from k8sedu.course.lessons import home
 from k8sedu.homework.answers.submission import has_same_visible_checks
 from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
-from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, load
-from k8sedu.homework.assignment.notebook import NotebookError
+from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, assemble, load
+from k8sedu.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.homework.assignment.released_by import has_current_questions, list_unversioned_editions
+from k8sedu.homework.assignment.variants import Change, apply_changes, combine_changes, is_variant
 from k8sedu.homework.submissions.kept_notebooks import find_kept_notebook
 from k8sedu.homework.submissions.owners import Owner
 from k8sedu.host.temporary import TemporaryFolder
 
+LANGUAGES = ("en", "zh")
 MAX_SAMPLED_SUBMISSIONS = 9
 """The number of submissions that are checked to find a class's edition."""
 SAVED_ASSIGNMENT_FILE = "_assignment.ipynb"
@@ -86,15 +88,52 @@ def translate_assignment(assignment: Assignment, language: str | None) -> Assign
         or assignment.name not in list_built_in_assignments()
     ):
         return assignment
+    if is_variant(assignment.notebook):
+        own = [variant.edition for variant in list_variants(assignment.name, assignment.language)]
+        translations = dict(zip(own, list_variants(assignment.name, str(language)), strict=True))
+        variant = translations.get(assignment.edition)
+        return assemble(variant) if variant else assignment
     translated = load(find(assignment.name, language=str(language)))
     translated_ids = [question.id for question in translated.questions]
     original_ids = [question.id for question in assignment.questions]
     return translated if translated_ids == original_ids else assignment
 
 
-def find_edition(name: str, edition: str) -> Path | None:
-    """Return the file of one edition of the course's own assignment, if the package has it."""
-    return next((path for path in releases(name) if nb.read(path).edition == edition), None)
+def find_edition(name: str, edition: str) -> Notebook | None:
+    """Return one edition of the course's own assignment, if the package has it."""
+    return next((notebook for notebook in list_editions(name) if notebook.edition == edition), None)
+
+
+def list_editions(name: str) -> list[Notebook]:
+    """Return one of the course's own assignments and all its variants, in both languages; nothing
+    for others.
+    """
+    originals = list(map(nb.read, releases(name)))
+    if not originals:
+        return []
+    return [*originals, *(variant for code in LANGUAGES for variant in list_variants(name, code))]
+
+
+def list_variants(name: str, language: str) -> list[Notebook]:
+    """Return all variants of one of the course's own assignments, under that name. They have the
+    same order in both languages.
+    """
+    combinations = combine_changes(read_changes(name))
+    return [build_variant(name, language, changes, name) for changes in combinations if changes]
+
+
+def read_changes(name: str) -> str:
+    """Return the text of an assignment's file of variants, which is empty if it has none."""
+    path = list_built_in_assignments()[name].with_name(f"{name}_variants.diff")
+    return path.read_text(encoding="utf-8") if path.is_file() else ""
+
+
+def build_variant(name: str, language: str, changes: Iterable[Change], new_name: str) -> Notebook:
+    """Return one of the course's own assignments with these changes."""
+    path = list_built_in_assignments()[name]
+    original = nb.read(translation(path, language))
+    translated = nb.read(translation(path, "en" if language == "zh" else "zh"))
+    return apply_changes(original, changes, translated=translated, name=new_name)
 
 
 def translation(path: Path, language: str) -> Path:
@@ -191,7 +230,8 @@ def _choose_current_edition(
     closest = max(
         candidates, key=lambda path: sum(texts[cell.source] for cell in nb.read(path).cells)
     )
-    if has_current_questions(edition):
+    # A variant has no file. It is one of the published editions, among which grading chooses.
+    if has_current_questions(edition) or find_edition(closest.stem, edition):
         return closest
     # The metadata may be lost or edited, so the checks in the notebooks decide.
     assignment = load(closest)

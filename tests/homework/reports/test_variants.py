@@ -8,7 +8,6 @@ from support.central import CENTRAL_ASSIGNMENTS, list_central_cases
 from support.seeds import seeds
 
 from k8sedu.cli import main
-from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import (
     Assignment,
     AssignmentError,
@@ -17,13 +16,13 @@ from k8sedu.homework.assignment.assignment import (
 )
 from k8sedu.homework.marking import reference
 from k8sedu.homework.reports import trial, variants
+from k8sedu.homework.submissions import sources
 from k8sedu.homework.submissions.sources import list_built_in_assignments
 
 
 def variant(name: str, seed: str = "a", language: str = "en") -> Assignment:
     """Return a variant of an assignment."""
-    made = variants.make_variant(name, seed=seed, language=language)
-    return assemble(nb.parse(nb.to_text(made.data).encode(), name="mine.ipynb"))
+    return assemble(variants.make_variant(name, seed=seed, language=language).notebook)
 
 
 @pytest.mark.parametrize(
@@ -91,8 +90,8 @@ def test_the_command_writes_a_notebook_and_check_tests_it(
 
 def test_a_text_that_has_changed_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     """If a question is reworded, its variants must be, too."""
-    change = variants.Change("q1", ("new", "新"), (("a text that no question has", ""),))
-    monkeypatch.setattr(variants, "changes", lambda *_: {"q1": [change]})
+    changes = "@@ q1 @@ new / 新\n-a text that no question has\n+\n"
+    monkeypatch.setattr(sources, "read_changes", lambda _: changes)
     with pytest.raises(
         AssignmentError, match="raft does not contain 'a text that no question has'"
     ):
