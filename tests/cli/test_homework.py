@@ -10,7 +10,7 @@ from support.needs import has_sandbox
 
 from k8sedu.cli import main
 from k8sedu.homework.reports import trial
-from k8sedu.homework.submissions.sources import find
+from k8sedu.homework.submissions.sources import find, list_variants
 from k8sedu.language import language
 
 WALLS = () if has_sandbox() else ("--unsandboxed",)
@@ -38,7 +38,7 @@ def answer(path: Path) -> None:
     """Write the reference answers into a student's notebook."""
     source = [
         cell
-        for cell in json.loads(find("etcd").read_text())["cells"]
+        for cell in list_variants("etcd", "en")[0].data["cells"]
         if cell["metadata"].get("nbgrader", {}).get("solution")
     ]
     answers = {cell["metadata"]["nbgrader"]["grade_id"]: cell["source"] for cell in source}

@@ -72,6 +72,9 @@ def command(
     """Create the students' version of an instructor's NOTEBOOK, without solutions and hidden tests.
     NOTEBOOK is a file or the name of one of the course's assignments.
 
+    Students also get the files that the visible cells or the solutions read. If a file is in doubt,
+    the command stops and says how to declare it.
+
     With a class list, each student gets different parameters, in OUTPUT/STUDENT/ASSIGNMENT.ipynb.
     Without one, all students get the same notebook.
 
@@ -89,9 +92,9 @@ def command(
     With --for moodle, upload the archive to the assignment with "Upload multiple feedback files in
     a zip".
     """
-    from k8sedu.homework.assignment import assignment, parts, seeds
+    from k8sedu.homework.assignment import assignment, seeds
     from k8sedu.homework.assignment.companion_files import paths_of
-    from k8sedu.homework.reports import own_files, release, sending
+    from k8sedu.homework.reports import handed_out, release, sending
     from k8sedu.homework.submissions import roster
 
     _check_options(check=check, seed_count=seed_count, questions=questions)
@@ -107,26 +110,27 @@ def command(
         if is_built_in
         else assignment.load(path)
     )
+    _expect_no_faults(path, list(release.find_file_faults(homework)))
     if questions:
-        homework = parts.part_of(homework, questions, suffix="zh" if language == "zh" else "")
-        if not is_built_in:
-            homework = parts.link_to_whole(homework, path)
+        homework = _cut_part(homework, questions, language, None if is_built_in else path)
     _expect_this_release(homework.name, output)
     _expect_no_faults(path, assignment.rehearse(homework))
     class_list = _read_class(students, platform)
     student_ids = [*(student.id for student in class_list), *names] or [roster.EVERYONE]
     _expect_usable_secret(secret, output)
+    handed_out.expect_nothing_private(
+        homework, output, student_ids, filter(None, (students, secret))
+    )
     # Claim every output first, so that a refusal leaves no partial release behind.
     outputs().reads(*paths_of(homework.notebook, path))
     archive = _claim_archive(output) if platform else None
     _claim_notebooks(homework, student_ids, output)
-    content = homework.notebook.content
-    part = claim(Path(homework.notebook.name), own_files.PART, content) if questions else None
+    part = _claim_part(homework) if questions else None
     if part or not is_built_in:
         _print_notes_for_author(homework)
-    secret_key = _keep_for_grading(homework, secret, key)
+    key = _keep_for_grading(homework, secret, key)
     ids_with_progress = iterate_with_progress(student_ids, len(student_ids), "notebook")
-    paths = release.release(homework, ids_with_progress, output, secret=secret_key)
+    paths = release.release(homework, ids_with_progress, output, secret=key)
     click.echo(
         f"{output}: {plural(len(paths), 'notebook')} of {homework.name},"
         f" {_describe_edition(homework)}"
@@ -134,11 +138,21 @@ def command(
     if is_built_in:
         _print_changed_questions(homework, notebook, secret)
     if part:
-        write_private(part, content)
+        write_private(part, homework.notebook.content)
         note(f"created {part}, which has the solutions. Keep it: you need it to grade this part")
     if archive:
         count = sending.hand_out(archive, paths, class_list, release.list_released_files(homework))
         click.echo(f"{archive}: {plural(count, 'notebook')} for Moodle to distribute")
+
+
+def _cut_part(
+    whole: Assignment, questions: tuple[str, ...], language: str, path: Path | None
+) -> Assignment:
+    """Return some questions of an assignment. Only an instructor's own one has a `path`."""
+    from k8sedu.homework.assignment import parts
+
+    part = parts.part_of(whole, questions, suffix="zh" if language == "zh" else "")
+    return parts.link_to_whole(part, path) if path else part
 
 
 def _keep_for_grading(homework: Assignment, secret: Path, new_key: bytes) -> bytes:
@@ -284,6 +298,12 @@ def _expect_usable_secret(secret: Path, folder: Path) -> None:
         )
 
 
+def _claim_part(part: Assignment) -> Path:
+    from k8sedu.homework.reports.own_files import PART
+
+    return claim(Path(part.notebook.name), PART, part.notebook.content)
+
+
 def _claim_archive(folder: Path) -> Path:
     from k8sedu.homework.reports.own_files import NOTEBOOKS_ARCHIVE
 
@@ -362,7 +382,11 @@ def _run_trial_grading(
 
     question_count = plural(len(homework.questions), "question")
     click.echo(f"{homework.name}: {question_count}, {_describe_edition(homework)}")
-    faults = [*rehearse(homework), *_find_picture_faults(homework)]
+    faults = [
+        *rehearse(homework),
+        *release.find_file_faults(homework),
+        *_find_picture_faults(homework),
+    ]
     if ungraded := [
         question.id for question in homework.questions if not (question.tests or question.manual)
     ]:

@@ -1,14 +1,10 @@
-"""Find the files beside a notebook that belong to it: tables, pictures, and modules with helpers.
+"""Store the files that belong to a notebook: tables, pictures, and modules with helpers.
 
-A file belongs to the notebook if its text names it, such as `import helpers` or
-`pd.read_csv("rain.csv")`. A folder belongs to it with all its files, because a loop may create
-their names. Students get a file only if the text that they see names it. Files that are named only
-in solutions and hidden checks are available to the checks, but not to the answers. Modules and data
-that a student hands in with a notebook belong to it even if it does not name them. A
-hidden file such as `.env` belongs only to a student's notebook, and only if the notebook names it.
+For an instructor's notebook, `released_files` says which files belong to it. The hidden ones are
+available to the checks, but not to the answers.
 
-An instructor's notebook can also list `files` and `hidden_files` in its metadata. A file that only
-a mark scheme or a written solution names stays hidden, even if students get the rest of its folder.
+A file belongs to a student's notebook if its text names the file or its folder. Modules and data
+that a student hands in with a notebook belong to it even if it does not name them.
 
 The files are stored in the notebook's metadata. So every process and every copy has them, and a
 notebook with a changed file counts as changed.
@@ -23,16 +19,20 @@ import sys
 from base64 import b64decode, b64encode
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import chdir, contextmanager, suppress
-from functools import lru_cache
+from functools import lru_cache, partial
 from itertools import islice
 from pathlib import Path, PurePosixPath
 from typing import Any
 from unicodedata import normalize
-from urllib.parse import unquote
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.external_cells import FILE_STEM
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
+from k8sedu.homework.assignment.released_files import (
+    ENTRIES_MAX,
+    list_instructors_files,
+    select_files,
+)
 from k8sedu.host.files import write_whole
 from k8sedu.host.temporary import TemporaryFolder
 from k8sedu.language import plural
@@ -64,8 +64,6 @@ OPENS_FOLDER = (
     r"(?:\b(?:chdir|listdir|scandir|walk|glob|Path|join)\(|sys\.path\.(?:append\(|insert\(\d+,))\s*"
 )
 """The pattern for the start of a call that takes a folder, such as `os.listdir(`."""
-ENTRIES_MAX = 5_000
-"""Maximum number of entries that are read in a folder."""
 IMPORTS = re.compile(r"^\s*(?:from|import)\s(.*)", re.MULTILINE)
 
 
@@ -92,8 +90,6 @@ def read(
     is_handed_in = others is not None
     others = list_candidate_files(path.parent) if others is None else others
     others = {name: file for name, file in others.items() if file != path}
-    if is_instructors:  # a hidden file may have passwords
-        others = {name: file for name, file in others.items() if not name.startswith(".")}
     if not others:
         return content
     try:
@@ -101,23 +97,39 @@ def read(
         visible_text = "\n".join(map(visible, notebook.cells)) if is_instructors else ""
     except NotebookError:
         return content  # the caller reports the error
-    if _has_files(notebook) and _decode_all_files(content):
+    if all_files_of(notebook):
         return content  # a copy that already contains its files
+    if is_instructors:
+        groups = _read_instructors_files(notebook, others, visible_text)
+        return _embed_files(notebook, groups) if any(groups.values()) else content
     sources = [*(cell.source for cell in notebook.cells), *external_code]
     files = _read_mentioned_files(others, "\n".join(sources))
     if is_handed_in:
         with suppress(FilesError):  # the named files are enough
             files = _read_contents(_select_data_files(others), already_read=files)
-    # `files` has all that belong to the notebook, and `released` those that students get.
-    released = _read_mentioned_files(others, visible_text) if is_instructors and files else files
-    if is_instructors:
-        public = _read_listed_files(notebook, "files", path.parent)
-        private = _read_listed_files(notebook, "hidden_files", path.parent)
-        secret = {*private, *_find_scheme_only_files(notebook, released, visible_text)}
-        released = {name: file for name, file in released.items() if name not in secret} | public
-        files = files | public | private
-    hidden = {name: file for name, file in files.items() if name not in released}
-    return _embed_files(notebook, {KEY: released, HIDDEN_KEY: hidden}) if files else content
+    return _embed_files(notebook, {KEY: files}) if files else content
+
+
+def _read_instructors_files(
+    notebook: Notebook, entries: Mapping[str, Path], visible_text: str
+) -> dict[str, dict[str, bytes]]:
+    """Return the files that answers can read, and those that only the checks can read."""
+    paths = list_instructors_files(notebook, entries)
+    selection = select_files(
+        notebook, {name: partial(_read_start, path) for name, path in paths.items()}
+    )
+    unclear = [*selection.doubtful, *selection.private]
+    names = (*selection.released, *selection.hidden, *unclear)
+    files = _read_contents({name: paths[name] for name in names})
+    # An unclear file stops a new release. A class of 0.9.0 has it, and its answers may read it.
+    received = [name for name in unclear if name.partition("/")[0] in visible_text]
+    public = {name: files[name] for name in (*selection.released, *received)}
+    return {KEY: public, HIDDEN_KEY: {name: files[name] for name in files.keys() - public}}
+
+
+def _read_start(path: Path) -> bytes:
+    with path.open("rb") as file:
+        return file.read(BYTES_MAX)
 
 
 def files_of(notebook: Notebook) -> Mapping[str, bytes]:
@@ -134,8 +146,12 @@ def all_files_of(notebook: Notebook) -> Mapping[str, bytes]:
 
 def paths_of(notebook: Notebook, path: Path) -> list[Path]:
     """Return the path of a notebook, and the paths of all files that were read with it."""
-    names = _decode_all_files(notebook.content) if _has_files(notebook) else {}
-    return [path, *(path.parent / name for name in names)]
+    return [path, *(path.parent / name for name in all_files_of(notebook))]
+
+
+def keep_only(notebook: Notebook, files: Mapping[str, bytes]) -> Notebook:
+    """Return the notebook with these files in place of all that it has."""
+    return nb.parse(_embed_files(notebook, {KEY: files, HIDDEN_KEY: {}}), name=notebook.name)
 
 
 def _has_files(notebook: Notebook) -> bool:
@@ -177,7 +193,7 @@ def write(files: Mapping[str, bytes], folder: Path) -> None:
 @contextmanager
 def reachable(notebook: Notebook | None) -> Iterator[None]:
     """Let the instructor's code open and import the files beside the notebook."""
-    if notebook is None or not (_has_files(notebook) and _decode_all_files(notebook.content)):
+    if notebook is None or not all_files_of(notebook):
         yield
         return
     folder = str(_unpack_files(notebook.content).path)
@@ -281,37 +297,6 @@ def _read_mentioned_files(candidates: Mapping[str, Path], text: str) -> dict[str
     return _read_contents(mentioned)
 
 
-def _read_listed_files(notebook: Notebook, key: str, folder: Path) -> dict[str, bytes]:
-    """Return the contents of the files and folders that a notebook's metadata lists."""
-    names = notebook.homework.get(key)
-    safe_names = filter(_is_inside, map(str, names if isinstance(names, list) else ()))
-    return _read_contents({name: folder / name for name in safe_names})
-
-
-def _find_scheme_only_files(
-    notebook: Notebook, files: Collection[str], visible_text: str
-) -> list[str]:
-    """Return the files that mark schemes or written solutions link to, and no visible text."""
-    texts = (
-        cell.source if cell.kind == "markdown" else nb.inside_region(cell.source, nb.SCHEME)
-        for cell in notebook.cells
-    )
-    text = normalize("NFC", unquote("\n".join(texts)))
-    # A solution that reads a file needs it in the sandbox.
-    code = (nb.remove_region(cell.source, nb.SCHEME) for cell in notebook.cells if cell.is_answer)
-    public_text = normalize("NFC", unquote("\n".join((visible_text, *code))))
-
-    def is_needed(name: str) -> bool:
-        return bool(re.search(rf"(?<![\w.-]){re.escape(Path(name).name)}", public_text))
-
-    def is_linked(name: str) -> bool:
-        # The name follows a parenthesis or a quote, as in `[key](key.csv)` or `src="key.csv"`.
-        link = rf"""[("'](?:\./)?{re.escape(name)}"""
-        return bool(DOCUMENTS.fullmatch(name) or re.search(link, text))
-
-    return [name for name in files if name in text and not is_needed(name) and is_linked(name)]
-
-
 def _select_data_files(candidates: Mapping[str, Path]) -> dict[str, Path]:
     """Return the files and folders that code may read: all but documents and hidden ones."""
     return {
@@ -347,9 +332,8 @@ def _read_contents(
     if size > BYTES_MAX or len(paths) + len(already_read) > FILES_MAX:
         actual = f"{plural(len(paths), 'file')} with {size / 1e6:.0f} MB"
         limit = f"{FILES_MAX} files with {BYTES_MAX / 1e6:.0f} MB"
-        raise FilesError(
-            f"the notebook uses {', '.join(sorted(entries))}: {actual}, expected at most {limit}"
-        )
+        names = ", ".join(sorted({name.partition("/")[0] for name in entries}))
+        raise FilesError(f"the notebook uses {names}: {actual}, expected at most {limit}")
     contents = {name: path.read_bytes() for name, path in paths.items()}
     return dict(sorted({**already_read, **contents}.items()))
 
@@ -405,7 +389,8 @@ def _embed_files(notebook: Notebook, groups: Mapping[str, Mapping[str, bytes]]) 
         for key, files in groups.items()
         if files
     }
-    metadata["k8sedu"] = {**(section if isinstance(section, dict) else {}), **encoded}
+    fields = section.items() if isinstance(section, dict) else ()
+    metadata["k8sedu"] = {key: value for key, value in fields if key not in groups} | encoded
     return nb.to_text({**data, "metadata": metadata}).encode()
 
 

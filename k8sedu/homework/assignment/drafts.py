@@ -19,7 +19,8 @@ without points is an answer that the checks judge. `setup` generates the paramet
 after a name means that students cannot change the cell; `folded` also hides its code until they
 click it, and `external` moves it to a file. A block called `picture` is drawn for each student. A
 block with points and `lab=QUESTION` becomes an answer, its lab and its checks. A code block without
-a name is part of the text. If the text does not import `check`, the notebook does.
+a name is part of the text. If the text does not import `check`, the notebook does. The text blocks
+`files` and `hidden_files` declare files, one on each line (see `released_files`).
 
 >>> data = notebook("# One\n```text q1-why 2 points\nBecause\n```")
 >>> [cell["source"] for cell in data["cells"]]
@@ -36,6 +37,7 @@ from typing import Any
 from k8sedu.homework.assignment.assignment import REFERENCE, AssignmentError, seed_line
 from k8sedu.homework.assignment.markers import is_near
 from k8sedu.homework.assignment.notebook import PICTURE_IMPORT, SCHEMA_VERSION, SOLUTION
+from k8sedu.homework.assignment.released_files import LISTS
 from k8sedu.homework.assignment.statements import name_of
 from k8sedu.homework.assignment.values import write_assignment
 
@@ -95,11 +97,24 @@ def notebook(text: str) -> dict[str, Any]:
         seed = _build_cell("code", "seed", line) | {"metadata": {"k8sedu": {"homework": "seed"}}}
         cells.insert(names.index("setup"), seed)
     metadata = {
-        "k8sedu": {"homework": {}},
+        "k8sedu": {"homework": _read_file_lists(text)},
         "kernelspec": {"display_name": "Python 3", "language": "python", "name": "python3"},
         "language_info": {"name": "python"},
     }
     return add_seal({"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5})
+
+
+def _read_file_lists(text: str) -> dict[str, list[str]]:
+    lists: dict[str, list[str]] = {}
+    for language, head, source in BLOCK.findall(text):
+        if _is_file_list(language, head):
+            names = filter(None, map(str.strip, source.splitlines()))
+            lists.setdefault(head.strip(), []).extend(names)
+    return lists
+
+
+def _is_file_list(language: str, head: str) -> bool:
+    return language == "text" and head.strip() in LISTS
 
 
 def add_seal(data: dict[str, Any]) -> dict[str, Any]:
@@ -166,7 +181,7 @@ def _parse_cells(text: str) -> Iterator[dict[str, Any]]:
             yield _parse_picture_block(source, name=f"picture-{number}", line=line)
         elif lab := LAB.search(head):
             yield from _parse_lab_block(head[: lab.start()], lab[1], source, line=line)
-        else:
+        elif not _is_file_list(language, head):
             yield _parse_named_block(language, head, source, line=line)
         end = block.end()
     yield from _parse_prose(text, end, len(text), name="text-end")

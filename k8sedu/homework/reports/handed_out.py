@@ -10,8 +10,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.assignment.course_files import describe_private
 from k8sedu.homework.marking.unfinished import format_students
 from k8sedu.homework.reports.own_files import is_untouched
 from k8sedu.homework.reports.release import list_released_files
@@ -57,6 +59,38 @@ def _plan_for_student(assignment: Assignment, student: str, folder: Path) -> Stu
     for name, content in list_released_files(assignment).items():
         files.append((folder / name, file_kind, content))
     return StudentRelease(student, files, edition)
+
+
+def expect_nothing_private(
+    assignment: Assignment, folder: Path, students: Iterable[str], inputs: Iterable[Path]
+) -> None:
+    """Check that students get none of the command's `inputs`, such as the class list, and that
+    their folders have no private file from an earlier release.
+
+    Raises:
+        OutputError: they would get such a file.
+    """
+    private = {path.read_bytes(): path for path in inputs if path.is_file()}
+    released = list_released_files(assignment)
+    for name, content in released.items():
+        if content in private:
+            raise OutputError(
+                f"students would get {name}, which is the course's {private[content]}; give them"
+                " another file, or list this one under hidden_files"
+            )
+    notebook = assignment.notebook
+    hidden = companion_files.all_files_of(notebook).keys() - companion_files.files_of(notebook)
+    for student_folder in (folder / place_name(student) for student in students):
+        for path in sorted(student_folder.rglob("*")):
+            name = path.relative_to(student_folder).as_posix()
+            if name in released or path.suffix == ".ipynb" or not path.is_file():
+                continue
+            content = path.read_bytes()
+            if name in hidden or content in private or describe_private(content):
+                raise OutputError(
+                    f"{path} is not for students; delete it from every folder in {folder}, or"
+                    " release into another folder"
+                )
 
 
 def check_replaced_notebooks(

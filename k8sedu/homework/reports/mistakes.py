@@ -123,8 +123,8 @@ def _explain_missing_dependency(assignment: Assignment, message: str) -> tuple[s
         )
     if file := NO_FILE.search(message):
         return f"file {file[1]}", (
-            f"your solution reads {file[1]!r}, which students do not have; put the file next to the"
-            " notebook, and name it in the text or code that they see"
+            f"your solution reads {file[1]!r}, which students do not have; put the file itself next"
+            " to the notebook, and list it in a block ```text files"
         )
     if ONLINE.search(message):
         return "online", (

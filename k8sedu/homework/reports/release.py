@@ -13,8 +13,9 @@ import ast
 import copy
 import json
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from functools import lru_cache, partial
 from html import unescape
 from itertools import takewhile
 from pathlib import Path
@@ -35,7 +36,9 @@ from k8sedu.homework.assignment.notebook import (
     remove_region,
     visible,
 )
+from k8sedu.homework.assignment.parts import read_origin
 from k8sedu.homework.assignment.released_by import RELEASE_KEY
+from k8sedu.homework.assignment.released_files import Selection, select_files
 from k8sedu.homework.assignment.scopes import prepared_cells
 from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.assignment.short_checks import shorten_check
@@ -59,6 +62,7 @@ MIN_LEAK_LENGTH = 12
 """
 MAX_OPENING_LINES = 100
 """The lines of code that a student should have to pass, at most, to reach the first answer."""
+MAX_NAMED_FILES = 20
 RELEASE_CALL = re.compile(r"""^(?:k8sedu\.)?set_defaults\([\w="'.]*\) *$\n?""", re.MULTILINE)
 """Matches a line that would make a student's `check` name an earlier release than the class's."""
 SHOWS_MACHINERY = re.compile(r"""\bhint=|\(\(["'][^\n]*[\u4e00-\u9fff]""")
@@ -245,7 +249,39 @@ def _draw_cell(source: str, names: dict[str, Any]) -> Still:
 def list_released_files(assignment: Assignment) -> dict[str, bytes]:
     """Return the files that each student gets with the notebook."""
     notebook = assignment.notebook
-    return {**companion_files.files_of(notebook), **external_cells.build_files(notebook)}
+    # A part contains the files of the whole, and an older copy may contain a private file.
+    names = _select_stored_files(notebook.content).released
+    files = {
+        name: data for name, data in companion_files.files_of(notebook).items() if name in names
+    }
+    return {**files, **external_cells.build_files(notebook)}
+
+
+@lru_cache(maxsize=2)  # every student gets the same files
+def _select_stored_files(content: bytes) -> Selection:
+    notebook = nb.parse(content)
+    files = companion_files.all_files_of(notebook)
+    return select_files(notebook, {name: partial(bytes, data) for name, data in files.items()})
+
+
+def find_file_faults(assignment: Assignment) -> Iterator[str]:
+    """Yield what the author must settle before students can get the assignment's files."""
+    notebook = assignment.notebook
+    if read_origin(notebook).whole:
+        return  # the files of the other questions would seem doubtful
+    selection = _select_stored_files(notebook.content)
+    for name, reason in selection.private.items():
+        yield (
+            f"students would need {name}, which {reason}; give them another file, or list this one"
+            " under hidden_files"
+        )
+    if names := selection.doubtful:
+        more = f" and {len(names) - MAX_NAMED_FILES} more" if len(names) > MAX_NAMED_FILES else ""
+        yield (
+            f"it is not clear whether students may get {', '.join(names[:MAX_NAMED_FILES])}{more};"
+            " list each such file in a block ```text files if they may, or ```text hidden_files if"
+            ' not (in a notebook, as the metadata {"k8sedu": {"homework": {"files": ["NAME"]}}})'
+        )
 
 
 def describe_long_opening(assignment: Assignment) -> str:
@@ -276,7 +312,7 @@ def release(
     Raises:
         AssignmentError: the assignment has errors. In this case, no notebooks are written.
     """
-    problems = rehearse(assignment)
+    problems = [*rehearse(assignment), *find_file_faults(assignment)]
     if problems:
         suffix = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
         raise AssignmentError(f"{assignment.notebook.name}: {problems[0]}{suffix}")

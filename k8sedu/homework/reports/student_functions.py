@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from k8sedu.homework.answers.as_python import written_module
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.checking import Answer, IndirectCall
+from k8sedu.homework.assignment.notebook import visible
 from k8sedu.homework.assignment.split import tree_of, used_names
 from k8sedu.homework.assignment.statements import Statement, statements
 
@@ -23,12 +24,20 @@ class StudentFunctions:
         self._answer_code: list[Statement] = []
         self._module_code: list[Statement] = []
         """The statements of the modules that an answer writes with `%%writefile`."""
+        self.given_functions: set[str] = set()
+        """The functions in answer cells that students get complete."""
         for cell in assignment.notebook.cells:
             code = statements(cell.source) if cell.kind == "code" else []
             self._all_code += code
             if cell.is_answer:
                 self._answer_code += code
                 self._module_code += statements(written_module(cell.source))
+                self.given_functions |= {
+                    line.node.name
+                    for line in code
+                    if isinstance(line.node, ast.FunctionDef)
+                    and str(ast.get_source_segment(cell.source, line.node)) in visible(cell)
+                }
 
     def are_called_by(self, call: Answer) -> bool:
         """Return True if a check's call runs one of these functions, and may ask it several

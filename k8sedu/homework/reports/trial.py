@@ -27,6 +27,7 @@ from pathlib import Path
 from statistics import mean, pstdev
 from typing import Any, NamedTuple
 
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import (
     REFERENCE,
@@ -36,7 +37,7 @@ from k8sedu.homework.assignment.assignment import (
 )
 from k8sedu.homework.assignment.judging import shown
 from k8sedu.homework.assignment.notebook import Cell
-from k8sedu.homework.assignment.split import bound_names, checks
+from k8sedu.homework.assignment.split import SplitError, bound_names, checks
 from k8sedu.homework.marking import reference
 from k8sedu.homework.marking.cell_checks import judged_cell
 from k8sedu.homework.marking.evidence import CallResult, has_sandbox
@@ -48,7 +49,7 @@ from k8sedu.homework.marking.marking import (
 from k8sedu.homework.marking.weak_tests import describe_doubts
 from k8sedu.homework.reports import mistakes, sweep
 from k8sedu.homework.reports.mistakes import Mistake
-from k8sedu.homework.reports.release import make_student_notebook, write_values
+from k8sedu.homework.reports.release import list_released_files, make_student_notebook, write_values
 from k8sedu.homework.reports.student_functions import StudentFunctions
 from k8sedu.host.processes import pool, processors
 from k8sedu.language import inflect, using_language
@@ -289,6 +290,8 @@ def _test_with_student(
     problems += mistakes.find_exact_float_checks(assignment, examined)
     if student.seed % EMPTY_NOTEBOOK_INTERVAL == 0 and not problems:
         problems += _check_empty_notebook(assignment, student.seed, unsandboxed=unsandboxed)
+    if student.seed == SEEDS[0] and not problems:
+        problems += _check_released_folder(assignment, student.seed)
     if student.seed == SEEDS[0]:
         problems += mistakes.find_failing_manual_solutions(assignment, examined)
         problems += mistakes.find_misordered_tests(assignment, examined)
@@ -342,6 +345,25 @@ def notes_on_solutions(assignment: Assignment, *, with_faults: bool) -> list[str
     )
     doubts = describe_doubts(assignment, examined.doubts, assignment.splits)
     return [*(f"{question}: {message}" for question, message in failures), *doubts]
+
+
+def _check_released_folder(assignment: Assignment, seed: int) -> Iterator[Mistake]:
+    """Check that the solutions pass the visible tests with only the files that students get."""
+    files = list_released_files(assignment)
+    if files.keys() >= companion_files.all_files_of(assignment.notebook).keys():
+        return  # the other runs have had the same files
+    notebook = companion_files.keep_only(assignment.notebook, files)
+    cells = [
+        {**raw, "source": nb.remove_region(cell.source, nb.HIDDEN)}
+        for raw, cell in zip(notebook.data["cells"], notebook.cells, strict=True)
+    ]
+    content = nb.to_text({**notebook.data, "cells": cells}).encode()
+    try:
+        faults = list(reference.faults(assembled(content, notebook.name), [seed]))
+    except (AssignmentError, SplitError) as error:
+        faults = [str(error)]
+    for fault in faults:
+        yield Mistake("in a student's folder", fault, fault)
 
 
 def _check_empty_notebook(
@@ -513,7 +535,11 @@ def _list_tested_functions(
 ) -> list[str]:
     """Return the names through which a test cell calls a function of the student's."""
     calls = [claim.call for claim in examined.asked[cell.grade_id].claims]
-    return list(dict.fromkeys(call.name for call in calls if functions.are_called_by(call)))
+    tested = [call for call in calls if functions.are_called_by(call)]
+    inputs = Counter(name for name, _ in {(call.name, repr(call.arguments)) for call in tested})
+    # A given function that always gets the same arguments only wraps a value.
+    wrappers = {name for name in functions.given_functions if inputs[name] == 1}
+    return list(dict.fromkeys(call.name for call in tested if call.name not in wrappers))
 
 
 def _find_best_constant(cell: Cell, name: str, examined: Examined) -> tuple[float, str]:
