@@ -10,7 +10,7 @@ from support.needs import has_sandbox
 
 from k8sedu.cli import main
 from k8sedu.homework.reports import trial
-from k8sedu.homework.submissions.sources import find, list_variants
+from k8sedu.homework.submissions.sources import list_variants
 from k8sedu.language import language
 
 WALLS = () if has_sandbox() else ("--unsandboxed",)

@@ -327,10 +327,12 @@ class Surroundings:
         self._send_files(arguments)
 
     def _send_files(self, arguments: tuple[Any, ...]) -> None:
-        """Send the files that the test has written, if a call or the notebook names them."""
+        """Send the test's files, if a call or the notebook names them."""
+        lists = (argument for argument in arguments if type(argument) in (list, tuple))
+        items = (item for items in lists for item in items[: companion_files.FILES_MAX])
         paths = (
             argument
-            for argument in arguments
+            for argument in (*arguments, *items)
             if type(argument) is str or issubclass(type(argument), PurePath)
         )
         file_names = {name for name in map(str, paths) if _is_file_name(name)}

@@ -214,6 +214,16 @@ def test_an_answer_gets_a_hidden_file_only_as_its_input() -> None:
     assert grade_answers(assignment, {"q1": peeking}).raw == 0
 
 
+def test_a_hidden_test_may_pass_a_list_of_files() -> None:
+    """The function gets each of them."""
+    write({"data/storm.txt": "40 2"})
+    path = draft(
+        solution="name = name[0] if isinstance(name, list) else name",
+        hidden='check("a storm", lambda: total(["data/storm.txt"]), 42)',
+    )
+    assert grade_answers(load(path), {}).raw == 4
+
+
 def test_the_check_has_only_the_students_files() -> None:
     """A visible test reads a file that the grader has, and students do not."""
     draft(test='open("units.txt").close()', text=declare("hidden_files", "units.txt"))
