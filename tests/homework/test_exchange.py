@@ -12,7 +12,7 @@ from k8sedu.cli import main
 from k8sedu.homework.exchange import RECEIPT, address_pages, personal_folder
 
 TEXT = """# Sums
-Read `rain.csv`.
+Read [the table](rain.csv).
 ```python q1
 x = 1
 ```

@@ -63,6 +63,7 @@ EDGES = {
     "k8sedu.host.format_numbers": "says on stderr that progress is not saved",
     "k8sedu.host.suffixes": "reads the suffix of a file's name",
     "k8sedu.host.browser_files": "creates a page where the browser can read it",
+    "k8sedu.host.temporary": "creates a temporary folder, and deletes it",
     "k8sedu.host.tls": "decrypts the connections of local servers",
     "k8sedu.kube.rest.certificates": "passes dates to cryptography; it reads no clock",
     "k8sedu.host.operating_system": "hides what differs between Linux, macOS and Windows",

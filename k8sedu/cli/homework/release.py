@@ -110,7 +110,7 @@ def command(
         if is_built_in
         else assignment.load(path)
     )
-    _expect_no_faults(path, list(release.find_file_faults(homework)))
+    _expect_no_faults(path, _find_file_faults(homework, path))
     if questions:
         homework = _cut_part(homework, questions, language, None if is_built_in else path)
     _expect_this_release(homework.name, output)
@@ -349,6 +349,8 @@ def _find_all_faults(path: Path, count: int | None) -> list[str]:
         return list(invalid_tests.values())
     invalid_questions = {cell.question for cell in source.cells if cell.grade_id in invalid_tests}
     homework = assignment.assemble(valid_part)
+    if faults := _find_file_faults(homework, path):
+        return [*invalid_tests.values(), *faults]
     trial_faults = _run_trial_grading(homework, wrong_answers(path), count, invalid_questions)
     return [*invalid_tests.values(), *trial_faults]
 
@@ -382,11 +384,7 @@ def _run_trial_grading(
 
     question_count = plural(len(homework.questions), "question")
     click.echo(f"{homework.name}: {question_count}, {_describe_edition(homework)}")
-    faults = [
-        *rehearse(homework),
-        *release.find_file_faults(homework),
-        *_find_picture_faults(homework),
-    ]
+    faults = [*rehearse(homework), *_find_picture_faults(homework)]
     if ungraded := [
         question.id for question in homework.questions if not (question.tests or question.manual)
     ]:
@@ -429,6 +427,12 @@ def _run_trial_grading(
     if not faults and not invalid_questions:
         click.echo("no faults found")
     return faults
+
+
+def _find_file_faults(homework: Assignment, path: Path) -> list[str]:
+    from k8sedu.homework.reports.release import find_file_faults, find_unknown_declarations
+
+    return [*find_unknown_declarations(homework, path.parent), *find_file_faults(homework)]
 
 
 def _find_picture_faults(homework: Assignment) -> list[str]:

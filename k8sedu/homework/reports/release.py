@@ -26,6 +26,7 @@ import k8sedu
 from k8sedu.homework.assignment import companion_files, external_cells
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, rehearse
+from k8sedu.homework.assignment.named_files import list_folders
 from k8sedu.homework.assignment.notebook import (
     HIDDEN,
     REGIONS,
@@ -38,7 +39,12 @@ from k8sedu.homework.assignment.notebook import (
 )
 from k8sedu.homework.assignment.parts import read_origin
 from k8sedu.homework.assignment.released_by import RELEASE_KEY
-from k8sedu.homework.assignment.released_files import Selection, select_files
+from k8sedu.homework.assignment.released_files import (
+    HIDDEN_LIST,
+    Selection,
+    read_declarations,
+    select_files,
+)
 from k8sedu.homework.assignment.scopes import prepared_cells
 from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.assignment.short_checks import shorten_check
@@ -282,6 +288,23 @@ def find_file_faults(assignment: Assignment) -> Iterator[str]:
             " list each such file in a block ```text files if they may, or ```text hidden_files if"
             ' not (in a notebook, as the metadata {"k8sedu": {"homework": {"files": ["NAME"]}}})'
         )
+
+
+def find_unknown_declarations(assignment: Assignment, folder: Path) -> Iterator[str]:
+    """Yield the declared files that are not in the assignment's folder. A misspelled name would
+    leave the real file unprotected.
+    """
+    notebook = assignment.notebook
+    if notebook.homework.get("imported"):
+        return  # `import` has named the missing files
+    stored = companion_files.all_files_of(notebook)  # a kept copy has its files only inside
+    places = {*stored, *(place for name in stored for place in list_folders(name))}
+    for name, key in read_declarations(notebook).items():
+        if name not in places and not (key == HIDDEN_LIST and (folder / name).exists()):
+            yield (
+                f"{key} lists {name!r}, which is missing or is never released; expected a file or a"
+                " folder beside the notebook"
+            )
 
 
 def describe_long_opening(assignment: Assignment) -> str:

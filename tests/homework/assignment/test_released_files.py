@@ -178,6 +178,13 @@ def test_a_private_file_cannot_be_declared(name: str, reason: str) -> None:
     assert not Path("release").exists()
 
 
+@pytest.mark.parametrize("key", ["files", "hidden_files"])
+def test_a_misspelled_declaration_stops_the_release(key: str) -> None:
+    """The file that the author means would be missing, or unprotected."""
+    draft(text=declare(key, "unit.txt"))
+    assert f"{key} lists 'unit.txt', which is missing" in call("release rain.ipynb").stderr
+
+
 def test_a_file_from_an_earlier_release_is_not_handed_out_again() -> None:
     """The whole folder goes to the student, also through nbgrader's exchange."""
     draft(text=declare("files", "data/expected.txt"))
