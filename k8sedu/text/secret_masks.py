@@ -14,6 +14,7 @@ import re
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from functools import cache
+from itertools import count
 
 from k8sedu.text.secret_values import MASK, Secret, decode_base64, list_secrets, list_strings
 
@@ -40,12 +41,14 @@ class Masks:
         self._rules: list[tuple[re.Pattern[str], str]] = []
         self._distinct_values: list[str] = []
         secrets = list_secrets(data, code)
-        for _, value in secrets:
+        texts = "\n".join(text for _, text in list_strings([data, *code])) if secrets else ""
+        masks = (MASK.format(number) for number in count(1))
+        unused_masks = (mask for mask in masks if mask not in texts)
+        for value in dict.fromkeys(secret.value for secret in secrets):
             # The API server checks that some values, such as `.dockerconfigjson`, are JSON.
             is_json = value.startswith("{") and value.endswith("}")
-            self._masks.setdefault(value, "{}" if is_json else MASK.format(len(self._masks) + 1))
-        texts = list_strings([data, *code]) if secrets else ()
-        names = {name for _, text in texts for name in NAME.findall(text)}
+            self._masks[value] = "{}" if is_json else next(unused_masks)
+        names = set(NAME.findall(texts))
         for secret in sorted(secrets, key=lambda secret: -len(secret.value)):
             self._add_rules(secret, is_distinct=_is_distinct(secret) and secret.value not in names)
         self.apply: Callable[[str], str] = cache(self._apply)
@@ -57,9 +60,14 @@ class Masks:
 
     def _add_rules(self, secret: Secret, *, is_distinct: bool) -> None:
         mask = self._masks[secret.value]
-        before = _START if is_distinct else rf"{_START}{re.escape(secret.key)}{_SEPARATOR}"
+        after_key = rf"{_START}{re.escape(secret.key)}{_SEPARATOR}"
+        before = _START if is_distinct else after_key
         pattern = re.compile(f"({before}){_match_any_spelling(secret.value)}{_END}")
         self._rules.append((pattern, mask))
+        cut_off = (
+            rf"({after_key}){re.escape(secret.value[0])}[^\s…]{{,{MIN_LENGTH}}}?(?={ELLIPSIS})"
+        )
+        self._rules.append((re.compile(cut_off), mask))
         if not is_distinct:
             return
         # A caption can show a single line of a long value, such as a private key.

@@ -71,6 +71,7 @@ def test_a_value_is_masked_wherever_it_appears(value: str) -> None:
     assert shlex.split(masks.apply(line))[-1] == "--from-literal=token=masked-1"
     assert json.loads(masks.apply(json.dumps([value]))) == ["masked-1"]
     assert masks.apply(f"prints {value}, {value[:5]}…") == "prints masked-1, masked-1…"
+    assert masks.apply("--from-literal=token=pw…") == "--from-literal=token=masked-1…"
     assert masks.apply(f"auth: {encode(f'ann:{value}')}") == f"auth: {encode('ann:masked-1')}"
 
 

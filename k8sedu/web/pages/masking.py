@@ -35,7 +35,7 @@ def mask_notebook(notebook: Notebook) -> Notebook:
 def _map_outputs(cell: Cell, change: Change) -> Cell:
     def convert(output: Mapping[str, Any]) -> dict[str, Any]:
         converted = dict(output)
-        for name in output.keys() & {"metadata", "evalue", "traceback"}:
+        for name in sorted(output.keys() & {"metadata", "evalue", "traceback"}):
             converted[name] = map_strings(output[name], change)
         if "text" in output:
             converted["text"] = change(join_text_field(output["text"]))
