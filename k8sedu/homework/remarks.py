@@ -8,6 +8,7 @@ may come from a student. A remark is a string, so tables and pages print it like
 (True, True)
 """
 
+from collections.abc import Iterable
 from enum import StrEnum, auto
 from typing import Self
 
@@ -16,7 +17,9 @@ class Kind(StrEnum):
     """What a remark reports. Results store these names, so they never change."""
 
     OTHER = auto()
-    """A remark that only people read, such as the reason why an answer is wrong."""
+    """A remark that only people read, such as the reason why an answer is wrong. As a flag, it
+    unsettles the grade (`marking.doubts`).
+    """
 
     # Faults of a check.
     NOT_CHECKED = auto()
@@ -39,6 +42,17 @@ class Kind(StrEnum):
     """The sender is not in the class list, or could be one of several students."""
 
     # Flags for the grader.
+    NOTE = auto()
+    """Nothing that a grader could decide depends on it."""
+    OTHER_OWNER = auto()
+    POSSIBLE_GROUP = auto()
+    COPY = auto()
+    """The answers may come from the solutions, or from the model that checks them."""
+    UNUSED_FILE = auto()
+    MISSING_QUESTION = auto()
+    DIFFERS_AT_HOME = auto()
+    """The same code may pass on the student's own machine."""
+    INHERITED_TIME = auto()
     LATE_WITHOUT_TIME = auto()
     DRAFT = auto()
     WITHDRAWN = auto()
@@ -53,13 +67,16 @@ class Kind(StrEnum):
 class Remark(str):
     """A sentence with its kind. String methods return plain text; `reword` keeps the kind."""
 
-    __slots__ = ("kind",)
+    __slots__ = ("kind", "questions")
     kind: Kind
+    questions: tuple[str, ...]
+    """The questions that a flag concerns; none if it concerns the whole notebook."""
 
-    def __new__(cls, text: str, kind: Kind = Kind.OTHER) -> Self:
+    def __new__(cls, text: str, kind: Kind = Kind.OTHER, questions: Iterable[str] = ()) -> Self:
         """Create a remark."""
         remark = super().__new__(cls, text)
         remark.kind = kind
+        remark.questions = tuple(questions)
         return remark
 
 
@@ -68,11 +85,16 @@ def kind_of(text: str) -> Kind:
     return text.kind if isinstance(text, Remark) else Kind.OTHER
 
 
+def questions_of(text: str) -> tuple[str, ...]:
+    """Return the questions to which a flag is limited."""
+    return text.questions if isinstance(text, Remark) else ()
+
+
 def as_remark(text: str) -> Remark:
     """Return a fault or a flag as a remark, even if it is plain text."""
-    return Remark(text, kind_of(text))
+    return Remark(text, kind_of(text), questions_of(text))
 
 
 def reword(remark: str, text: str) -> str:
     """Return `text` with the kind of `remark`."""
-    return Remark(text, remark.kind) if isinstance(remark, Remark) else text
+    return Remark(text, remark.kind, remark.questions) if isinstance(remark, Remark) else text

@@ -175,7 +175,7 @@ def _separate_unsettled(
     """Return the settled results and the other students' names. Print how to settle the rest."""
     from k8sedu.homework.marking.downloads import find_ungraded_notebooks
     from k8sedu.homework.marking.unfinished import format_students
-    from k8sedu.homework.record.conflicts import Remedy
+    from k8sedu.homework.record.remedies import Remedy
     from k8sedu.homework.reports.export import map_to_listed_ids
 
     grades = store.grades()

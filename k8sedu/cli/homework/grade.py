@@ -22,7 +22,7 @@ from k8sedu.cli.homework.graded import (
     write_grades,
 )
 from k8sedu.cli.homework.summary import (
-    check_times_and_failures,
+    check_failures,
     print_grading_summary,
     print_new_ids,
     print_other_downloads,
@@ -197,8 +197,6 @@ def command(folder: Path | None, output: Path, **options: Any) -> None:
     """
     from k8sedu.cli.homework.grade_upgrade import back_up_before_upgrade, print_upgrade_summary
     from k8sedu.homework.marking import grade, unfinished
-    from k8sedu.homework.record.attempts import late_policy_for
-    from k8sedu.homework.record.facts import WHOLE_CLASS
 
     store = open_store(output)
     if folder is None and not store.assignment:
@@ -233,11 +231,11 @@ def command(folder: Path | None, output: Path, **options: Any) -> None:
         continued=interrupted_runs,
     )
     if folder:
-        print_other_downloads(store.facts, attempts, store.now)
+        print_other_downloads(store.facts, attempts)
     print_upgrade_summary(store.facts, grades, download.release)
     for line in describe_unsettled(output, store, grades):
         click.echo(line)
-    check_times_and_failures(graded, late_policy_for(store.facts, WHOLE_CLASS))
+    check_failures(graded)
 
 
 def _read_download(

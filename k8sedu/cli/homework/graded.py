@@ -175,16 +175,23 @@ def describe_unsettled(table: Path, store: Store, grades: Sequence[Grade]) -> li
     """Return lines that say whose grades are unsettled, why, and which commands settle them."""
     students_by_reason: dict[str, list[str]] = {}
     for grade in grades:
-        for reason in grade.result.unsettled:
-            students_by_reason.setdefault(reason, []).append(grade.result.student)
+        for reason, topic in grade.doubts.items():
+            students_by_reason.setdefault(f"{reason} [{topic}]", []).append(grade.result.student)
     lines = [
         f"unsettled: {', '.join(names)}: {reason}" for reason, names in students_by_reason.items()
     ]
     return [*map(one_line, lines), *suggest_settling(table, store, grades)]
 
 
-def suggest_settling(table: Path, store: Store, grades: Sequence[Grade]) -> Iterator[str]:
-    """Yield the commands that settle these grades."""
+def suggest_settling(table: Path, store: Store, grades: Sequence[Grade]) -> list[str]:
+    """Return the commands that settle these grades, each once."""
+    return list(dict.fromkeys(_list_remedies(table, store, grades)))
+
+
+def _list_remedies(table: Path, store: Store, grades: Sequence[Grade]) -> Iterator[str]:
+    from k8sedu.homework.marking.doubts import Topic
+    from k8sedu.homework.record.remedies import Remedy
+
     name = quote_word(table)
     only_student = f" {quote_word(grades[0].result.student)}" if len(grades) == 1 else ""
     settle = f"k8sedu homework manual settle {name}{only_student}"
@@ -192,14 +199,20 @@ def suggest_settling(table: Path, store: Store, grades: Sequence[Grade]) -> Iter
         if all(_can_grade_from_record(store, grade) for grade in unchecked):
             yield f"to run the checks: k8sedu homework grade -o {name}"
         elif all(grade.checked.has_run for grade in unchecked):
-            yield f"to grade a repaired or newer file instead: k8sedu homework grade DIR -o {name}"
+            yield Remedy.REPAIR.value.format(table=name)
         else:
             yield f"to run the checks, pass a folder with the notebook: k8sedu homework grade DIR -o {name}"
-    conflicts = [conflict for grade in grades for conflict in grade.conflicts]
-    for remedy in dict.fromkeys(remedy for conflict in conflicts for remedy in conflict.remedies):
-        yield remedy.value.format(table=name)
-    if unchecked or conflicts:
+    for conflict in (conflict for grade in grades for conflict in grade.conflicts):
+        for remedy in conflict.remedies:
+            yield remedy.value.format(table=name, students=only_student, topic=conflict.topic)
+    topics = {topic for grade in grades for topic in grade.doubts.values()} - {Topic.DECISION}
+    if len(topics) == 1:
         yield f"to accept the points as they are: {settle} --as-is"
+    elif topics:
+        yield (
+            f"to accept the points despite one kind of doubt ({', '.join(sorted(topics))}):"
+            f" {settle} --kind KIND --as-is"
+        )
     if any(grade.outdated for grade in grades):
         yield f"to keep the points that were given by hand: {settle} --keep"
         yield f"to withdraw them: {settle} --withdraw"

@@ -27,8 +27,9 @@ from k8sedu.language import inflect, plural
 from k8sedu.text.control_characters import one_line
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Collection, Mapping, Sequence
 
+    from k8sedu.homework.marking.doubts import Topic
     from k8sedu.homework.record.decisions import Signature, Target
     from k8sedu.homework.record.facts import Facts
     from k8sedu.homework.record.store import Store
@@ -260,22 +261,24 @@ def withdraw(grades: Path, numbers: Sequence[int], why: str, by: str) -> None:
     "--keep", is_flag=True, help="Let outdated decisions count for the new answers and tests."
 )
 @click.option("--withdraw", "must_withdraw", is_flag=True, help="Withdraw outdated decisions.")
+@click.option("--as-is", is_flag=True, help="Accept the points despite all other doubts.")
 @click.option(
-    "--as-is",
+    "--reject",
     is_flag=True,
-    help="Accept the points despite unchecked questions or a conflict with the platform.",
+    help="Withdraw the doubted notebooks, so that each student's previous one counts, if any.",
 )
-@click.option("--why", default="", metavar="TEXT", help="The reason for --withdraw or --as-is.")
+@click.option(
+    "--kind",
+    "kinds",
+    multiple=True,
+    metavar="KIND",
+    help="Settle only this kind of doubt, as the list names it in brackets; can be repeated.",
+)
+@click.option("--why", default="", metavar="TEXT", help="The reason, shown only to graders.")
 @grader_option
 @guard_outputs
 def settle(
-    grades: Path,
-    students: Sequence[str],
-    keep: bool,
-    must_withdraw: bool,
-    as_is: bool,
-    why: str,
-    by: str,
+    grades: Path, students: Sequence[str], kinds: Sequence[str], why: str, by: str, **actions: bool
 ) -> None:
     """Settle the grades of these STUDENTS, or of all. Without an option, only list what is
     unsettled.
@@ -285,9 +288,14 @@ def settle(
     """
     from k8sedu.homework.record import decisions
 
-    if keep and must_withdraw:
+    topics = _read_topics(kinds)
+    if actions["keep"] and actions["must_withdraw"]:
         raise click.UsageError("--keep and --withdraw cannot be used together")
-    if not (keep or must_withdraw or as_is):
+    if actions["reject"] and (actions["as_is"] or not (kinds or students)):
+        raise click.UsageError(
+            "--reject needs a student or --kind, and cannot be used with --as-is"
+        )
+    if not any(actions.values()):
         _print_unsettled(grades, open_results(grades))
         return
     with changing_grades(grades) as store:
@@ -295,17 +303,50 @@ def settle(
         signature = decisions.Signature(why, by, store.now)
         doubts = _list_doubts(store)
         student_ids = [find_student(grades, store, name) for name in students]
-        for student in student_ids or list(points_before):  # by default, the whole class
-            if keep:
-                decisions.keep_outdated(store.facts, student, signature)
-            if must_withdraw:
-                decisions.withdraw_outdated(store.facts, student, signature)
-            if as_is:
-                decisions.accept_unchecked(store.facts, student, signature)
-                decisions.accept_conflicts(store.facts, student, signature)
-    for student, doubt in sorted(doubts - _list_doubts(store)):
+        # By default, the whole class is settled.
+        _settle_students(
+            store.facts, student_ids or list(points_before), topics, signature, actions
+        )
+    settled = sorted(doubts - _list_doubts(store))
+    for student, doubt in settled:
         click.echo(one_line(f"settled: {student}: {doubt}"))
+    if doubts and not settled:
+        note("these options do not apply to any doubt, so nothing was settled")
     _print_outcome(grades, store, points_before)
+
+
+def _read_topics(kinds: Sequence[str]) -> set[Topic]:
+    """Return the kinds of doubt with these names, or all of them."""
+    from k8sedu.homework.marking.doubts import Topic
+
+    for kind in kinds:
+        if kind not in Topic:
+            raise click.UsageError(f"unknown kind {kind!r}, expected one of {', '.join(Topic)}")
+    return set(map(Topic, kinds or Topic))
+
+
+def _settle_students(
+    facts: Facts,
+    students: Sequence[str],
+    topics: Collection[Topic],
+    signature: Signature,
+    actions: Mapping[str, bool],
+) -> None:
+    from k8sedu.homework.marking.doubts import Topic
+    from k8sedu.homework.record import decisions
+
+    if actions["reject"]:
+        # All are chosen first, so that a group loses one notebook, not one for each member.
+        doubted = [decisions.find_rejectable(facts, student, topics) for student in students]
+        decisions.withdraw(facts, filter(None, doubted), signature)
+    for student in students:
+        if actions["keep"] and Topic.DECISION in topics:
+            decisions.keep_outdated(facts, student, signature)
+        if actions["must_withdraw"] and Topic.DECISION in topics:
+            decisions.withdraw_outdated(facts, student, signature)
+        if actions["as_is"]:
+            decisions.accept_unchecked(facts, student, signature, topics)
+            decisions.accept_conflicts(facts, student, signature, topics)
 
 
 def _list_doubts(store: Store) -> set[tuple[str, str]]:

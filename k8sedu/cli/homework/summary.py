@@ -12,7 +12,6 @@ from k8sedu.text.control_characters import one_line
 
 if TYPE_CHECKING:
     from k8sedu.homework.marking.grade import Graded
-    from k8sedu.homework.marking.late import LatePolicy
     from k8sedu.homework.marking.results import Result
     from k8sedu.homework.record.facts import Attempt, Facts
     from k8sedu.homework.submissions.roster import Student
@@ -23,10 +22,6 @@ them.
 """
 ELSEWHERE = "no notebook is in this folder, so the earlier one still counts"
 SUPERSEDED = "the submission in this folder does not count; `homework explain` shows which one does"
-UNORDERED = (
-    "the downloads have different notebooks, whose order is unknown, so this one counts;"
-    " `homework explain` lists them"
-)
 
 
 def print_grading_summary(
@@ -55,9 +50,10 @@ def print_grading_summary(
     for result in graded.results:
         refusals = result.notes if result.status == "refused" else ()
         for flag in (*result.flags, *refusals):
-            students.setdefault(flag, []).append(label_student(result.student, class_list))
+            if flag not in result.unsettled:  # those are listed with their remedies
+                students.setdefault(flag, []).append(label_student(result.student, class_list))
     for flag, names in students.items():
-        click.echo(one_line(f"look at {_list_briefly(names)}: {flag}"))
+        click.echo(one_line(f"note on {_list_briefly(names)}: {flag}"))
     removed = sorted(set(previous_students) - {result.student for result in graded.results})
     if removed:
         click.echo(
@@ -117,73 +113,31 @@ def print_new_ids(facts: Facts, before: Collection[str]) -> set[str]:
     return set(new_ids)
 
 
-def print_other_downloads(facts: Facts, download: Sequence[Attempt], now: str) -> None:
-    """Print the students for whom other downloads matter. `now` is the time of this call."""
+def print_other_downloads(facts: Facts, download: Sequence[Attempt]) -> None:
+    """Print the students whose counted notebook is from another download."""
     downloaded: dict[str, set[str]] = {}  # student → digests
     for attempt in download:
         for member in facts.recipients_of(attempt):
             downloaded.setdefault(member, set()).add(attempt.digest)
     students_by_remark: dict[str, list[str]] = {}
     for student in facts.policy.students:
-        if remark := _compare_downloads(facts, student, downloaded.get(student, ()), now):
+        if remark := _compare_downloads(facts, student, downloaded.get(student, ())):
             students_by_remark.setdefault(remark, []).append(student)
     for remark, names in students_by_remark.items():
-        prefix = "note on" if remark is ELSEWHERE else "look at"
-        click.echo(one_line(f"{prefix} {_list_briefly(names)}: {remark}"))
+        click.echo(one_line(f"note on {_list_briefly(names)}: {remark}"))
 
 
-def _compare_downloads(facts: Facts, student: str, digests: Collection[str], now: str) -> str:
+def _compare_downloads(facts: Facts, student: str, digests: Collection[str]) -> str:
     """Return a remark on a student for whom this download has the notebooks with these digests."""
     from k8sedu.homework.record.attempts import choose_attempt
 
     counted = choose_attempt(facts, student)
     if not digests:
         return ELSEWHERE if counted and not counted.fault else ""
-    if counted is None or counted.digest not in digests:
-        return SUPERSEDED
-    if counted.at != now or counted.amends:  # an earlier call has recorded the notebook
-        return ""
-    rivals = [
-        other
-        for other in facts.attempts_of(student)
-        if other.folder != counted.folder and not other.problem
-    ]
-    return UNORDERED if any(None in (other.time, counted.time) for other in rivals) else ""
+    return SUPERSEDED if counted is None or counted.digest not in digests else ""
 
 
-def check_times_and_failures(graded: Graded, policy: LatePolicy) -> None:
-    """Print the students whose submission time is unknown.
-
-    Raises:
-        ClickException: the grader failed for a submission.
-    """
-    _print_unknown_times(graded, policy)
-    _check_failures(graded)
-
-
-def _print_unknown_times(graded: Graded, policy: LatePolicy) -> None:
-    """If there is a late penalty, print the students whose submission time is unknown."""
-    from k8sedu.homework.submissions.platforms import sender
-
-    untimed = [
-        result for result in graded.results if not result.submitted and result.status == "graded"
-    ]
-    # Canvas marks late submissions in their file names.
-    unknown = [result.student for result in untimed if sender(result.sent).platform != "Canvas"]
-    if unknown and policy.due and policy.per_day:
-        problem = (
-            f"the time of {plural(len(unknown), 'submission')} is unknown"
-            f" ({_list_briefly(unknown)}), so {inflect(len(unknown), 'it counts', 'they count')}"
-            " as on time"
-        )
-        click.echo(f"{problem}: a file's timestamp is the time of the download.")
-        click.echo(
-            "To set the times, pass Moodle's grading worksheet as --students, or --handed-in for"
-            " individual students."
-        )
-
-
-def _check_failures(graded: Graded) -> None:
+def check_failures(graded: Graded) -> None:
     """Raise an error if the grader failed for a submission, because its marks in the table are
     meaningless.
     """

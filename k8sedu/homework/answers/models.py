@@ -22,6 +22,7 @@ from k8sedu.homework.assignment.companion_files import files_of
 from k8sedu.homework.assignment.notebook import Cell
 from k8sedu.homework.assignment.scopes import IMPORTS_CHECKS
 from k8sedu.homework.assignment.statements import Statement, name_of, statements
+from k8sedu.homework.remarks import Kind, Remark
 
 REFUSAL = """
 def {0}(*_, **__):
@@ -161,7 +162,15 @@ def describe_borrowing(assignment: Assignment, own_code: Iterable[str]) -> Itera
         if borrowed := sorted(
             _collect_dependencies(set(names), lines) & (model_names - student_names)
         ):
-            yield (
-                f"{grade_id} uses {borrowed[0]}, with which the checks compute the right answer: check"
-                " whether the model answered instead of the student"
+            yield flag_model_use(
+                assignment,
+                grade_id,
+                f"{borrowed[0]}, with which the checks compute the right answer",
             )
+
+
+def flag_model_use(assignment: Assignment, grade_id: str, model: str) -> Remark:
+    """Return the flag for an answer that may come from a model."""
+    text = f"{grade_id} uses {model}: check whether the model answered instead of the student"
+    cells = (cell for cell in assignment.notebook.cells if cell.grade_id == grade_id)
+    return Remark(text, Kind.COPY, (cell.question for cell in cells))

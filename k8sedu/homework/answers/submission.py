@@ -17,13 +17,13 @@ from k8sedu.homework.answers.as_python import (
     remove_check_imports,
     runnable,
 )
-from k8sedu.homework.answers.models import describe_borrowing, models_of
+from k8sedu.homework.answers.models import describe_borrowing, flag_model_use, models_of
 from k8sedu.homework.answers.names import names_of
 from k8sedu.homework.answers.own_code import Piece, own_code, repair_own_code, stops_early
 from k8sedu.homework.answers.places import places
 from k8sedu.homework.answers.plots import plots
 from k8sedu.homework.answers.written import Written, find_missing_pictures, written
-from k8sedu.homework.assignment.assignment import Assignment, is_trusted
+from k8sedu.homework.assignment.assignment import Assignment, Question, is_trusted
 from k8sedu.homework.assignment.companion_files import files_of, localize_paths
 from k8sedu.homework.assignment.judging import choose_translation
 from k8sedu.homework.assignment.limits import limits_of
@@ -35,6 +35,7 @@ from k8sedu.homework.assignment.notebook import (
     remove_region,
 )
 from k8sedu.homework.assignment.short_checks import list_short_forms
+from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.sandbox.inside import JUDGE
 from k8sedu.language import plural
 
@@ -325,38 +326,56 @@ def _write_grader_flags(assignment: Assignment, submitted: Notebook) -> Iterable
     answers = assignment.answers - {cell.grade_id for cell in cells if cell.lab_answer}
     for cell in submitted.cells:
         if cell.grade_id in answers and USES_MODELS.search(cell.source):
-            yield (
-                f"{cell.grade_id} uses k8sedu, which graded code should not: check whether the"
-                " model answered instead of the student"
-            )
+            yield flag_model_use(assignment, cell.grade_id, "k8sedu, which graded code should not")
     name = str(homework.get("name", ""))
     edition = str(homework.get("edition", ""))
     if name not in ("", assignment.name):
-        yield f"the notebook belongs to the assignment {name[:60]!r}, expected {assignment.name!r}"
-    elif edition not in ("", assignment.edition):
-        yield from _flag_other_edition(assignment, submitted, edition)
+        text = f"the notebook belongs to the assignment {name[:60]!r}, expected {assignment.name!r}"
+        yield Remark(text, Kind.OTHER_EDITION)
+    if edition != assignment.edition:
+        yield from _flag_other_edition(
+            assignment, submitted, edition if name == assignment.name else ""
+        )
 
 
 def _flag_other_edition(assignment: Assignment, submitted: Notebook, edition: str) -> Iterable[str]:
-    """Return notes on a notebook that was released before the assignment changed. If only checks
-    were corrected, there is no note.
+    """Return notes on a notebook that may have been released before the assignment changed. If only
+    checks were corrected, there is no note.
     """
-    submitted_questions = {cell.question for cell in submitted.cells if cell.grade_id}
     texts = _list_texts(assignment, submitted)
     unchanged = [question for question in assignment.questions if question.prose.strip() in texts]
-    new_questions = [
-        question.id for question in assignment.questions if question.id not in submitted_questions
-    ]
-    if not unchanged and not has_same_visible_checks(assignment, submitted):
-        yield (
+    if edition and not unchanged and not has_same_visible_checks(assignment, submitted):
+        text = (
             f"the notebook is from edition {edition[:20]!r}, but was graded with"
             f" {assignment.edition!r}"
         )
-    elif submitted_questions and new_questions:
-        yield (
-            f"the notebook has no cells for {', '.join(new_questions)}; if you added this after the release,"
-            " its points are missing"
-        )
+        yield Remark(text, Kind.OTHER_EDITION)
+    elif unchanged or any(cell.grade_id for cell in submitted.cells):
+        for question in assignment.questions:
+            if _lacks_task(assignment, question, submitted, has_text=question in unchanged):
+                text = (
+                    f"the notebook has no cells for {question.id}; if you added this after the"
+                    " release, its points are missing"
+                )
+                yield Remark(text, Kind.MISSING_QUESTION, [question.id])
+
+
+def _lacks_task(
+    assignment: Assignment, question: Question, submitted: Notebook, *, has_text: bool
+) -> bool:
+    """Return True if nothing in a notebook asks for a question, or for one of its answers."""
+    submitted_ids = {cell.grade_id for cell in submitted.cells if cell.grade_id}
+    if submitted_ids and any(cell.grade_id not in submitted_ids for cell in question.manual):
+        return True
+    # A new question may have taken the number of an old one, so the names decide.
+    words = set(re.findall(r"\w+", "\n".join(cell.source for cell in submitted.cells)))
+    names = {name for cell in question.tests for name in assignment.splits[cell.grade_id].answers}
+    if not names <= words:
+        return True
+    texts = {cell.source.strip() for cell in submitted.cells} - {""}
+    has_checks = any(texts & _list_released_forms(cell) for cell in question.tests)
+    has_cells = any(cell.grade_id in submitted_ids for cell in question.cells)
+    return not (has_text or has_checks or has_cells)
 
 
 def require_same_assignment(assignment: Assignment, submitted: Notebook) -> None:

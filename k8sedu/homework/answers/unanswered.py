@@ -18,14 +18,14 @@ MAGIC_LINE = re.compile(r"^[%!].*\n?", re.MULTILINE)
 
 def has_released_answers(notebook: Notebook) -> bool:
     """Return True if no answer cell has changed since the release."""
-    return not any(cell.solution for cell in _list_changed_cells(notebook))
+    return not any(cell.solution for cell in list_changed_cells(notebook))
 
 
 def is_unanswered(assignment: Assignment, submitted: Notebook) -> bool:
     """Return True if no cell answers a question, or uses a name that a question asks for."""
     # After a correction of the assignment, a released cell would seem to be the student's.
     own_cells = [
-        cell for cell in _list_changed_cells(submitted) if not _is_template(assignment, cell)
+        cell for cell in list_changed_cells(submitted) if not _is_template(assignment, cell)
     ]
     if any(cell.solution for cell in own_cells):
         return False
@@ -51,7 +51,7 @@ def _remove_magics(cell: Cell) -> str:
     return MAGIC_LINE.sub("", cell.source) if cell.kind == "code" else cell.source
 
 
-def _list_changed_cells(notebook: Notebook) -> list[Cell]:
+def list_changed_cells(notebook: Notebook) -> list[Cell]:
     """Return the cells that have no checksum from the release, or no longer match it."""
     return [
         cell

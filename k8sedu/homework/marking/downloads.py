@@ -19,7 +19,7 @@ from k8sedu.homework.record.intake import list_senders_attempts
 from k8sedu.homework.record.membership import list_possible_senders
 from k8sedu.homework.record.moments import moment_of
 from k8sedu.homework.record.store import Store
-from k8sedu.homework.remarks import Kind, as_remark, kind_of
+from k8sedu.homework.remarks import Kind, Remark, as_remark, kind_of
 from k8sedu.homework.submissions import roster
 from k8sedu.homework.submissions.origins import Origin
 from k8sedu.homework.submissions.roster import Submission
@@ -44,7 +44,7 @@ def task_of(assignment: Assignment, submission: Submission, settings: Settings) 
             )
         except companion_files.FilesError as error:
             content = nb.read_bytes(submission.path)
-            remarks = (*remarks, str(error))
+            remarks = (*remarks, Remark(str(error), Kind.UNUSED_FILE))
         except (NotebookError, OSError) as error:
             fault = str(error)
     return Task(

@@ -17,7 +17,7 @@ from k8sedu.homework.answers.submission import PRELUDE_ID, Prepared
 from k8sedu.homework.assignment.checking import TEMPLATE_ERROR, UNANSWERED, Answer
 from k8sedu.homework.assignment.split import bound_names
 from k8sedu.homework.marking.results import DRAWN_PICTURE
-from k8sedu.homework.remarks import Kind, Remark, kind_of, reword
+from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.sandbox.inside import FIGURES
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
 from k8sedu.homework.sandbox.job import NOT_CHECKED, Ended
@@ -187,7 +187,7 @@ def collect(
     figure_answers = plot_answers[1::2]  # the second call of each plot
     flags = dict.fromkeys(
         (
-            *(reword(note, f"sandbox: {note}") for last in runs for note in last.outcome.notes),
+            *(_flag_sandbox_note(note) for last in runs for note in last.outcome.notes),
             *_flag_invisible_packages(outcome),
             *_flag_skipped_cells(visible),
         )
@@ -209,6 +209,12 @@ def _build_sandbox_call(prepared: Prepared, call: Answer) -> sandbox.Call:
     return sandbox.Call(call.name, call.arguments, after_cell, call.is_labelled)
 
 
+def _flag_sandbox_note(note: str) -> Remark:
+    """Return a note of the sandbox as a flag. Unless it has a kind, it names a restriction."""
+    kind = note.kind if isinstance(note, Remark) else Kind.DIFFERS_AT_HOME
+    return Remark(f"sandbox: {note}", kind)
+
+
 def _flag_skipped_cells(run: _LastRun) -> Iterator[str]:
     """Yield a note for the grader on each cell that has ended the notebook's process."""
     for index, cell in enumerate(run.outcome.cells):
@@ -219,7 +225,7 @@ def _flag_skipped_cells(run: _LastRun) -> Iterator[str]:
                 if ending in LIMIT_ENDINGS
                 else "ended Python"
             )
-            yield f"the cell {cell.id} {description}; the others ran without it"
+            yield Remark(f"the cell {cell.id} {description}; the others ran without it", Kind.NOTE)
 
 
 def _build_sandbox_cells(prepared: Prepared, limits: sandbox.Limits) -> tuple[sandbox.Cell, ...]:
@@ -312,9 +318,8 @@ def _flag_invisible_packages(outcome: sandbox.Outcome) -> Iterator[str]:
                 advice = (
                     "install it with pip and without --editable, then call grade with --regrade"
                 )
-                yield (
-                    f"the package {name!r} is installed, but the sandbox does not see it; {advice}"
-                )
+                problem = f"the package {name!r} is installed, but the sandbox does not see it"
+                yield Remark(f"{problem}; {advice}", Kind.DIFFERS_AT_HOME)
 
 
 def _has_failed(cell: sandbox.CellReport) -> bool:

@@ -8,7 +8,7 @@ The notebooks come from the record, not from the download. A corrected test ther
 the students of earlier downloads.
 """
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
 from pathlib import Path
@@ -31,6 +31,7 @@ from k8sedu.homework.record.facts import EditionFlags, Facts, Queued, Verdict
 from k8sedu.homework.record.grades import derive_grade
 from k8sedu.homework.record.late_rules import convert_late_policy
 from k8sedu.homework.record.membership import merge_groups, update_groups
+from k8sedu.homework.record.rivals import find_rival_to_grade
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.record.upgrades import predates_upgrade
 from k8sedu.homework.record.verdicts import combine_verdicts, list_verdicts
@@ -58,6 +59,8 @@ class Plan(NamedTuple):
     """Student → the questions that are graded again, if the others keep their verdict."""
     without_notebook: Collection[str]
     """The students who cannot be graded again, because only their verdict was migrated."""
+    all_tasks: Sequence[Task] = ()
+    """The task of every student, even if its verdict is up to date."""
 
 
 class Graded(NamedTuple):
@@ -153,7 +156,8 @@ def plan_grading(
             facts.add(Queued(student=student, is_canceled=True), at=store.now)
     open_tasks = []
     questions = {}
-    for task in _assign_editions(store, assignment, tasks, published, kept):
+    tasks = _assign_editions(store, assignment, tasks, published, kept)
+    for task in tasks:
         verdicts = list_verdicts(facts, task.student, choose_attempt(facts, task.student))
         has_failed = bool(verdicts) and verdicts[-1].result.status == "failed"
         if not verdicts or has_failed or predates_upgrade(facts, verdicts):
@@ -166,9 +170,8 @@ def plan_grading(
             if verdicts[-1].result.status == "graded":
                 questions[task.student] = selection.questions
     facts.add(*(Queued(student=task.student) for task in open_tasks), at=store.now)
-    return Plan(
-        open_tasks, questions, set(facts.policy.students) - {task.student for task in tasks}
-    )
+    without_notebook = set(facts.policy.students) - {task.student for task in tasks}
+    return Plan(open_tasks, questions, without_notebook, tasks)
 
 
 def _load_task(
@@ -250,16 +253,43 @@ def run_plan(
     progress: Progress | None = None,
 ) -> None:
     """Run the checks, and record each verdict. The arguments are those of `grade`."""
-    tasks = {task.student: task for task in plan.tasks}
+    students = {task.student for task in plan.tasks}
     for result in store.latest():
-        if progress and result.student not in tasks:
+        if progress and result.student not in students:
             progress(result)
-    for result in grade_once_per_group(plan.tasks, store.facts.groups, executor, workers):
-        task = tasks[result.student]
+    for student in _record_verdicts(store, plan.tasks, plan.questions, executor, workers):
+        if progress:
+            progress(derive_grade(store.facts, student).result)
+    while rivals := _plan_rivals(store, plan.all_tasks):
+        list(_record_verdicts(store, rivals, {}, executor, workers))
+
+
+def _plan_rivals(store: Store, tasks: Sequence[Task]) -> list[Task]:
+    """Return the tasks that show whether a resubmission without points has replaced any."""
+    facts = store.facts
+    rival_tasks = []
+    for task in tasks:
+        rival = find_rival_to_grade(facts, task.student)
+        if rival and (content := store.read_file(rival.digest)):
+            rival_tasks.append(task._replace(content=content, file=rival.file, owner=rival.owner))
+    return rival_tasks
+
+
+def _record_verdicts(
+    store: Store,
+    tasks: Sequence[Task],
+    selected_questions: Mapping[str, tuple[str, ...]],
+    executor: Executor | None,
+    workers: int | None,
+) -> Iterator[str]:
+    """Run the tasks, and yield each student as soon as the verdict is recorded."""
+    task_by_student = {task.student: task for task in tasks}
+    for result in grade_once_per_group(tasks, store.facts.groups, executor, workers):
+        task = task_by_student[result.student]
         digest = nb.digest_of(task.content or b"")
         # `list_verdicts` looks up a student without any attempt under an empty fault.
         fault = "" if kind_of(task.fault) is Kind.NOT_SUBMITTED else task.fault
-        questions = plan.questions.get(task.student, ()) if result.status == "graded" else ()
+        questions = selected_questions.get(task.student, ()) if result.status == "graded" else ()
         verdict = Verdict(
             student=task.student,
             result=result._replace(submission=digest),
@@ -268,5 +298,4 @@ def run_plan(
         )
         with store.transaction() as facts:
             facts.add(verdict, at=store.now)
-        if progress:
-            progress(derive_grade(facts, task.student).result)
+        yield task.student

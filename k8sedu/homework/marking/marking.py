@@ -39,6 +39,8 @@ from k8sedu.homework.assignment.seeds import seed as seed_of
 from k8sedu.homework.assignment.split import SplitError, checks
 from k8sedu.homework.judges.simulation_cache import set_cache_parent
 from k8sedu.homework.marking.cell_checks import judged, judged_cell
+from k8sedu.homework.marking.copies import flag_copies
+from k8sedu.homework.marking.doubts import has_wrong_answer
 from k8sedu.homework.marking.evidence import Evidence
 from k8sedu.homework.marking.examined import Examined, examine, key_of, run_attempts
 from k8sedu.homework.marking.late import LatePolicy
@@ -64,6 +66,7 @@ from k8sedu.homework.marking.weak_tests import describe_doubts
 from k8sedu.homework.proxies.link import FOR_THE_AUTHOR
 from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.sandbox import share_time_limit
+from k8sedu.homework.sandbox.causes import NARROW_INTEGERS
 from k8sedu.homework.submissions.owners import Owner, is_genuine
 from k8sedu.homework.submissions.roster import EVERYONE
 from k8sedu.language import using_language
@@ -238,14 +241,15 @@ def _parse_and_mark(assignment: Assignment, task: Task) -> Result:
     flags = _flag_foreign_seed(task)
     if task.setup:
         notebook = _replace_setup_cell(assignment, notebook, task.setup)
-    if task.given is not None:
-        try:
-            result = mark_notebook(notebook, given=task.given)
-            return result._replace(flags=(*result.flags, *flags), given=task.given)
-        except (AssignmentError, SplitError) as error:
-            message = f"{INVALID_PARAMETERS_FLAG}: {error}"[:300]
-            flags = (*flags, Remark(message, Kind.INVALID_PARAMETERS))
-    result = mark_notebook(notebook)
+    try:
+        result = mark_notebook(notebook, given=task.given)
+    except (AssignmentError, SplitError) as error:
+        if task.given is None:
+            raise
+        message = f"{INVALID_PARAMETERS_FLAG}: {error}"[:300]
+        flags = (*flags, Remark(message, Kind.INVALID_PARAMETERS))
+        result = mark_notebook(notebook)
+    flags = (*flags, *flag_copies(assignment, notebook, result))
     return result._replace(flags=(*result.flags, *flags), given=task.given)
 
 
@@ -278,7 +282,9 @@ def _flag_foreign_seed(task: Task) -> tuple[str, ...]:
         "the notebook is from a different release, such as last term's, or its first cell was"
         " changed"
     )
-    return (f"{problem}; it was graded with the parameters of {name!r}",)
+    return (
+        Remark(f"{problem}; it was graded with the parameters of {name!r}", Kind.OTHER_EDITION),
+    )
 
 
 def _make_empty_result(
@@ -341,6 +347,9 @@ def mark(
             questions.append(choice.result)
             flags += _flag_question(assignment, question, choice)
         flags += flag_saved_passes(assignment, submitted, questions)
+        if not any(map(has_wrong_answer, questions)):
+            # Every notebook of a course with NumPy would have this flag.
+            flags = [flag for flag in flags if not flag.endswith(NARROW_INTEGERS)]
         return shown_result._replace(
             student=student, seed=seed, questions=tuple(questions), flags=tuple(flags)
         )
@@ -360,11 +369,12 @@ def _mark_until_complete(
 def _flag_question(assignment: Assignment, question: Question, choice: Choice) -> Iterator[str]:
     """Yield the reasons why a person should look at the points of a question."""
     if has_inconsistent_answers(question, choice.best, choice.eligible):
-        yield INCONSISTENT_ANSWER_FLAG.format(question.id)
+        yield Remark(INCONSISTENT_ANSWER_FLAG.format(question.id), questions=[question.id])
     doubts = frozenset(
         doubt for doubt in choice.best.examined.doubts if doubt.operation not in FOR_THE_AUTHOR
     )
-    yield from describe_doubts(assignment, doubts, [cell.grade_id for cell in question.tests])
+    for text in describe_doubts(assignment, doubts, [cell.grade_id for cell in question.tests]):
+        yield Remark(text, Kind.DIFFERS_AT_HOME, [question.id])
 
 
 def _choose_result_to_show(attempts: Sequence[tuple[Result, Examined]]) -> Result:

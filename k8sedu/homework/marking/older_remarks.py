@@ -30,6 +30,7 @@ WORDINGS = {
         "was not checked, because the notebook took longer than allowed",
         "未能检查，因为笔记本运行超时",
     ),
+    Kind.NOTE: (r"\d+ attempts were submitted; the latest counts",),
     Kind.LATE_WITHOUT_TIME: ("Canvas (calls it|marks it as) late, but not how late, .*",),
     Kind.DRAFT: ("Moodle lists it as a draft, which the student has not submitted; .*",),
     Kind.OTHER_EDITION: ("graded by edition .*",),

@@ -26,16 +26,18 @@ from k8sedu.homework.assignment.companion_files import files_of
 from k8sedu.homework.assignment.notebook import REGIONS, Notebook, NotebookError
 from k8sedu.homework.marking.evidence import values_of
 from k8sedu.homework.marking.marking import Task
+from k8sedu.homework.remarks import Kind, Remark
 
 MIN_NOTEBOOKS = 2
 """A cell that is in no known version of the assignment counts only if at least this many notebooks
 have it.
 """
 
-UNKNOWN_PARAMETERS_FLAG = (
+UNKNOWN_PARAMETERS_FLAG = Remark(
     "the locked cell with the parameters is not the one in the assignment, so the answers were"
     " compared with different parameters; if you changed the assignment after its release, grade"
-    " once with the released version (--assignment)"
+    " once with the released version (--assignment)",
+    Kind.OTHER_EDITION,
 )
 """Note for the grader if the student's original parameters are not known."""
 

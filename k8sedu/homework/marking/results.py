@@ -14,7 +14,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.check_data import Data, dump_check_data, load_check_data
 from k8sedu.homework.assignment.released_by import is_this_release
 from k8sedu.homework.marking.older_remarks import infer_kind
-from k8sedu.homework.remarks import Kind, Remark, kind_of
+from k8sedu.homework.remarks import Kind, Remark, kind_of, questions_of
 
 FORMAT = "k8sedu homework result 1"
 
@@ -275,6 +275,8 @@ def as_json(result: Result) -> dict[str, Any]:
     data = result._asdict()
     data["questions"] = [_dump_question(question) for question in result.questions]
     data["flag_kinds"] = [kind_of(flag) for flag in result.flags]
+    if any(map(questions_of, result.flags)):  # earlier releases have no such flags
+        data["flag_questions"] = [questions_of(flag) for flag in result.flags]
     data["late"] = result.late._asdict()
     data["bonus"] = result.bonus and result.bonus._asdict()
     data["own_bonus"] = result.own_bonus and result.own_bonus._asdict()
@@ -305,11 +307,14 @@ def from_json(data: Mapping[str, Any], where: str) -> Result:
     try:
         fields = dict(data)
         flag_kinds = fields.pop("flag_kinds", [""] * len(fields["flags"]))
+        flag_questions = fields.pop("flag_questions", [()] * len(fields["flags"]))
         fields["questions"] = tuple(_load_question(question) for question in fields["questions"])
         fields["code"] = tuple((str(name), str(text)) for name, text in fields["code"])
         fields["late"] = Late(**fields["late"])
         fields["notes"] = tuple(fields["notes"])
-        fields["flags"] = tuple(map(_load_remark, fields["flags"], flag_kinds, strict=False))
+        fields["flags"] = tuple(
+            map(_load_remark, fields["flags"], flag_kinds, flag_questions, strict=False)
+        )
         # The results of earlier releases may lack the remaining fields.
         fields.setdefault("release", "")
         fields["as_typed"] = _to_pairs(fields.get("as_typed", ()))
@@ -352,8 +357,8 @@ def _load_check(data: Mapping[str, Any]) -> CheckResult:
     return CheckResult(**fields)
 
 
-def _load_remark(text: str, kind: str) -> str:
-    return text and Remark(text, Kind(kind) if kind else infer_kind(text))
+def _load_remark(text: str, kind: str, questions: Iterable[str] = ()) -> str:
+    return text and Remark(text, Kind(kind) if kind else infer_kind(text), questions)
 
 
 def _load_override(data: Mapping[str, Any] | None) -> HandMark | None:

@@ -12,6 +12,7 @@ from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.checking import shows_only_passes
 from k8sedu.homework.assignment.notebook import HIDDEN, Notebook, remove_region
 from k8sedu.homework.marking.results import QuestionResult
+from k8sedu.homework.remarks import Kind, Remark
 
 SAVED_OUTPUT_FLAG = (
     "the saved output shows that the visible checks of {} pass, but they fail when the notebook runs"
@@ -43,4 +44,5 @@ def flag_saved_passes(
         )
     ]
     if question_ids:
-        yield SAVED_OUTPUT_FLAG.format(", ".join(question_ids))
+        text = SAVED_OUTPUT_FLAG.format(", ".join(question_ids))
+        yield Remark(text, Kind.DIFFERS_AT_HOME, question_ids)

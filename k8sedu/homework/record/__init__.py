@@ -4,8 +4,9 @@ Read the files in this order:
 
 1. `facts`, `moments`, `senders` - what is recorded, and whose it is
 2. `grades` - the pure function from facts to grades; `attempts` chooses the submission that counts,
-   `conflicts` finds what contradicts it, `upgrades` the points that a new release has changed, and
-   `basis` finds out whether a decision still refers to the same answer and test
+   `conflicts` and `rivals` find what puts it in doubt, with the `remedies`, `upgrades` the points
+   that a new release has changed, and `basis` finds out whether a decision still refers to the same
+   answer and test; `not_counted` has the notes for the student
 3. `decisions`, `intake`, `membership`, `platform_rows` - the facts that graders, downloads and
    class lists add
 4. `table`, `explanation` - the grades as graders read them

@@ -9,6 +9,8 @@ from datetime import datetime
 from k8sedu.homework.marking.late import LatePolicy
 from k8sedu.homework.record.facts import Attempt, Decision, Facts, Matter, Verdict
 from k8sedu.homework.record.moments import Moment, is_same_in_zone, is_same_moment
+from k8sedu.homework.remarks import Kind, kind_of
+from k8sedu.homework.submissions.platforms import read_attachment_number
 
 
 def list_personal_decisions(facts: Facts, student: str, matter: Matter) -> list[Decision]:
@@ -45,7 +47,12 @@ def list_candidates(facts: Facts, student: str) -> list[Attempt]:
 
 def find_refusal(facts: Facts, attempt: Attempt) -> str:
     """Return why an attempt must not displace work, or an empty string if it is work itself."""
-    return attempt.problem or _read_refusal(facts, attempt) or _compare_assignments(facts, attempt)
+    return (
+        attempt.problem
+        or _read_refusal(facts, attempt)
+        or _compare_assignments(facts, attempt)
+        or _compare_owners(facts, attempt)
+    )
 
 
 def _read_refusal(facts: Facts, attempt: Attempt) -> str:
@@ -67,6 +74,25 @@ def _compare_assignments(facts: Facts, attempt: Attempt) -> str:
         for other in list_standing_attempts(facts, student):
             if other.owner.assignment == name and not other.problem:
                 return f"{attempt.file} belongs to the assignment {attempt.owner.assignment[:60]!r}"
+    return ""
+
+
+def is_borrowed(facts: Facts, attempt: Attempt) -> bool:
+    """Return True if a notebook was made for a student outside its sender's present group."""
+    if Kind.OTHER_OWNER not in map(kind_of, attempt.remarks):
+        return False
+    owner = facts.new_ids.get(attempt.owner.student, attempt.owner.student)
+    return owner not in facts.recipients_of(attempt)
+
+
+def _compare_owners(facts: Facts, attempt: Attempt) -> str:
+    """Refuse another student's notebook if the student has also sent their own."""
+    if not is_borrowed(facts, attempt):
+        return ""
+    for student in facts.recipients_of(attempt):
+        for other in list_standing_attempts(facts, student):
+            if not (other.problem or is_borrowed(facts, other)):
+                return f"{attempt.file} was made for {attempt.owner.student[:60]!r}"
     return ""
 
 
@@ -94,15 +120,25 @@ def _is_later_refusal(facts: Facts, other: Attempt, attempt: Attempt) -> bool:
 
 
 def _find_latest(facts: Facts, attempts: Sequence[Attempt]) -> Attempt | None:
-    """Go by the platform's times, and where these are unknown or equal, by the order of recording.
+    """Go by the platform's order, and where that is unknown, by the order of recording."""
+    for attempt in reversed(attempts):
+        if not any(is_earlier(facts, attempt, other) for other in attempts):
+            return attempt
+    return next(reversed(attempts), None)
+
+
+def is_earlier(facts: Facts, attempt: Attempt, other: Attempt) -> bool:
+    """Return True if the platform shows that an attempt was submitted before the other.
     `--handed-in` has no say, so that excusing a late attempt does not make an older one count.
     """
+    number = read_attachment_number(attempt.platform_name)
+    other_number = read_attachment_number(other.platform_name)
+    if facts.holds_doubts and number and other_number and number != other_number:
+        return number < other_number
+    if not (attempt.time and other.time):
+        return False
     zone = facts.policy.late_rule.zone
-    times = {attempt.id: attempt.time.in_zone(zone) for attempt in attempts if attempt.time}
-    for attempt in reversed(attempts):
-        if attempt.id not in times or times[attempt.id] >= max(times.values()):
-            return attempt
-    return None
+    return attempt.time.in_zone(zone) < other.time.in_zone(zone)
 
 
 def find_time_decision(facts: Facts, student: str, attempt: Attempt) -> Decision | None:

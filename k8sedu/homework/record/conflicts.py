@@ -1,16 +1,18 @@
-"""Find the facts that contradict the attempt that counts. Each of them unsettles the grade.
+"""Find the facts that put the attempt that counts in doubt. Each of them unsettles the grade.
 
 A download and the platform's table are saved at different times, so either one may be out of date.
 Nothing here guesses which: if a student's row and the counted attempt disagree, a person decides.
-The same holds if a change of groups leaves open whose notebook an attempt is, or if an upgrade of
-k8sedu changes its points.
+The same holds for every flag that could change the points, if a change of groups leaves open whose
+notebook an attempt is, or if an upgrade of k8sedu changes its points. `rivals` compares the attempt
+with the student's other ones.
 """
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime
-from enum import Enum
-from typing import NamedTuple
+from functools import lru_cache
 
+from k8sedu.homework.marking.doubts import Topic, list_doubtful_flags, topic_of
+from k8sedu.homework.marking.results import Result
 from k8sedu.homework.record.attempts import (
     find_submission_time,
     find_time_decision,
@@ -19,6 +21,8 @@ from k8sedu.homework.record.attempts import (
 )
 from k8sedu.homework.record.facts import WHOLE_CLASS, Attempt, Facts, Matter, PlatformRow, Policy
 from k8sedu.homework.record.moments import Moment, is_same_in_zone, is_same_moment
+from k8sedu.homework.record.remedies import Conflict, Remedy
+from k8sedu.homework.record.rivals import compare_rivals, find_recording_time
 from k8sedu.homework.record.upgrades import (
     find_changed_points,
     find_doubtful_questions,
@@ -26,71 +30,84 @@ from k8sedu.homework.record.upgrades import (
 )
 from k8sedu.homework.record.verdicts import list_verdicts
 from k8sedu.homework.remarks import Kind, kind_of
-from k8sedu.homework.submissions.times import USE_ENGLISH
+from k8sedu.homework.submissions.platforms import sender
+from k8sedu.homework.submissions.students import EVERYONE
 from k8sedu.text.spelling import fold_word
 
-
-class Remedy(Enum):
-    """What removes a conflict. `{table}` is the table of grades."""
-
-    DOWNLOAD = (
-        "to bring both up to date: download the platform's table and then the submissions again, and"
-        " run `collect` and `grade` with that table as --students"
-    )
-    TIME = (
-        "to give the graded notebook its time: k8sedu homework grade -o {table}"
-        " --handed-in STUDENT DATE"
-    )
-    DATES = "to apply the dates of a class list: k8sedu homework grade -o {table} --students LIST"
-    DEADLINE = "to remove an extension: k8sedu homework grade -o {table} --extension STUDENT class"
-    LANGUAGE = f"to get readable dates: {USE_ENGLISH}"
-    GROUPS = "to correct the groups: k8sedu homework grade -o {table} --groups TABLE"
-    SENDERS = (
-        "to record the senders: run `collect` on the original download again, with the right groups,"
-        " and grade the new folder"
-    )
-    GRADING = (
-        "to run the checks, pass a folder with the notebook: k8sedu homework grade DIR -o {table}"
-    )
-    OVERRIDE = (
-        "to give other points, before you accept them: k8sedu homework manual set {table} STUDENT"
-        " QUESTION POINTS --why REASON"
-    )
-    WITHDRAWAL = "to leave out a submission: k8sedu homework manual withdraw {table} NUMBER"
-
-
 _OTHER_WORK_REMEDIES = (Remedy.DOWNLOAD, Remedy.TIME, Remedy.WITHDRAWAL)
+_FLAG_REMEDIES = {
+    Topic.OWNER: (Remedy.REJECTION,),
+    Topic.COPY: (Remedy.REJECTION, Remedy.OVERRIDE),
+    Topic.PLATFORM: (Remedy.REJECTION,),
+    Topic.FILE: (Remedy.REPAIR,),
+    Topic.TIME: (Remedy.TIME,),
+}
 
 
-class Conflict(NamedTuple):
-    """A reason to doubt the attempt that counts."""
-
-    subject: str
-    """What identifies the conflict, whatever its wording. A grader's acceptance stores it."""
-    reason: str
-    remedies: tuple[Remedy, ...]
-
-
-def list_conflicts(facts: Facts, student: str, attempt: Attempt | None) -> tuple[Conflict, ...]:
+def list_conflicts(facts: Facts, result: Result, attempt: Attempt | None) -> tuple[Conflict, ...]:
     """Return the conflicts that no grader has accepted for the attempt that counts."""
+    student = result.student
     conflicts = list(_find_orphaned_attempts(facts, student))
     for row in _choose_work_rows(facts, student):
         conflicts += _compare_work(facts, student, attempt, row)
     if attempt:
         conflicts += _compare_deadlines(facts, student, attempt)
         conflicts += _compare_groups(facts, student, attempt)
-        conflicts += _find_unordered_attempts(facts, student, attempt)
-        conflicts += _find_later_attempts(facts, student, attempt)
-        conflicts += _compare_late_mark(facts, student, attempt)
+        conflicts += compare_rivals(facts, student, attempt)
+        conflicts += _find_unknown_time(facts, student, attempt)
         conflicts += _compare_releases(facts, student, attempt)
     elif facts.had_submission(student):
         conflicts += _find_departed_senders(facts, student)
+    if facts.holds_doubts and not all(question.hand for question in result.questions):
+        conflicts += _weigh_remarks(facts, result, attempt)
     accepted_subjects = {
         acceptance.target
         for acceptance in facts.decisions(Matter.CONFLICT, student)
         if acceptance.basis.notebook == (attempt.digest if attempt else "")
     }
-    return tuple(conflict for conflict in conflicts if conflict.subject not in accepted_subjects)
+    return tuple(
+        conflict
+        for conflict in dict.fromkeys(conflicts)
+        if conflict.subject not in accepted_subjects
+    )
+
+
+# -- remarks ---------------------------------------------------------------------------------------
+
+
+def _weigh_remarks(facts: Facts, result: Result, attempt: Attempt | None) -> Iterator[Conflict]:
+    """Report each remark that could change the points."""
+    if attempt is None:
+        for other, reason, remedy in _list_unclaimed_files(facts, len(facts.entries)):
+            yield Conflict(Topic.OWNER, f"unclaimed {other.id}", reason, (remedy,))
+    elif result.status == "graded":
+        for flag in list_doubtful_flags(result):
+            remedies = _FLAG_REMEDIES.get(topic_of(flag), (Remedy.OVERRIDE,))
+            yield Conflict(topic_of(flag), f"flag {flag}", flag, remedies)
+    elif result.status == "refused":
+        reason = next(iter(result.notes), attempt.problem)
+        if kind_of(attempt.fault) is not Kind.UNKNOWN_SENDER:
+            yield Conflict(Topic.FILE, f"refused {attempt.id}", reason, (Remedy.REPAIR,))
+        elif result.student not in facts.class_list:  # otherwise, the questions are unchecked
+            yield Conflict(Topic.OWNER, "unlisted", reason, (Remedy.RENAMING, Remedy.REJECTION))
+
+
+@lru_cache(maxsize=1)  # each missing student asks, and facts are only ever added
+def _list_unclaimed_files(facts: Facts, _fact_count: int) -> list[tuple[Attempt, str, Remedy]]:
+    """Return the files that may be the work of any student who seems to have sent nothing."""
+    files = []
+    for attempt in facts.attempts.values():
+        if attempt.id in facts.withdrawals:
+            continue
+        name = facts.new_ids.get(attempt.student, attempt.student)
+        is_unlisted = kind_of(attempt.fault) is Kind.UNKNOWN_SENDER and name not in facts.class_list
+        if is_unlisted and attempt.owner.student in ("", EVERYONE):
+            reason = f"nothing was submitted, but the file of {name!r} matches no student"
+            files.append((attempt, reason, Remedy.RENAMING))
+        if Kind.POSSIBLE_GROUP in map(kind_of, attempt.remarks) and not facts.policy.groups:
+            reason = "nothing was submitted, but another student's file may be a group's"
+            files.append((attempt, reason, Remedy.GROUPS))
+    return files
 
 
 # -- the platform's row ----------------------------------------------------------------------------
@@ -138,17 +155,26 @@ def _compare_work(
     claim = _describe_row(row)
     if attempt is None:
         if row.has_work:
-            yield Conflict(subject, f"{claim}, but none was graded", (Remedy.DOWNLOAD,))
+            yield Conflict(
+                Topic.PLATFORM, subject, f"{claim}, but none was graded", (Remedy.DOWNLOAD,)
+            )
     elif not row.has_work:
-        yield Conflict(subject, f"{claim}, but one was graded", _OTHER_WORK_REMEDIES)
+        yield Conflict(
+            Topic.PLATFORM, subject, f"{claim}, but one was graded", _OTHER_WORK_REMEDIES
+        )
     elif row.submitted is None:
         if row.is_worksheet and (attempt.time or facts.policy.late_rule.per_day):
-            yield Conflict(subject, f"{claim} whose time cannot be read", (Remedy.LANGUAGE,))
+            yield Conflict(
+                Topic.PLATFORM, subject, f"{claim} whose time cannot be read", (Remedy.LANGUAGE,)
+            )
     elif mismatch := _describe_mismatch(facts, student, attempt, row):
-        yield Conflict(subject, f"{claim}, but {mismatch}", _OTHER_WORK_REMEDIES)
+        yield Conflict(Topic.PLATFORM, subject, f"{claim}, but {mismatch}", _OTHER_WORK_REMEDIES)
     elif _has_other_penalty(facts, student, attempt, row.submitted.in_zone(zone)):
         yield Conflict(
-            subject, f"{claim}, which changes the late penalty", (Remedy.DATES, Remedy.TIME)
+            Topic.PLATFORM,
+            subject,
+            f"{claim}, which changes the late penalty",
+            (Remedy.DATES, Remedy.TIME),
         )
 
 
@@ -243,17 +269,17 @@ def _compare_deadlines(facts: Facts, student: str, attempt: Attempt) -> Iterator
                 reason = (
                     f"the platform has the deadline {deadline}, but an earlier --extension counts"
                 )
-                yield Conflict(f"deadline {deadline}", reason, (Remedy.DEADLINE,))
+                yield Conflict(Topic.TIME, f"deadline {deadline}", reason, (Remedy.DEADLINE,))
         elif not _was_applied(facts, row):
             # An older table must not hide an extension that a newer one has shown.
             if factor > counted_factor or (factor < counted_factor and is_latest):
                 reason = (
                     f"the class list has the deadline {deadline}, which changes the late penalty"
                 )
-                yield Conflict(f"deadline {deadline}", reason, (Remedy.DATES,))
+                yield Conflict(Topic.TIME, f"deadline {deadline}", reason, (Remedy.DATES,))
         elif is_latest and _is_revoked(row, rows) and policy.of(time).factor < counted_factor:
             reason = f"the platform no longer lists the deadline {deadline}, which still counts"
-            yield Conflict(f"revoked {deadline}", reason, (Remedy.DEADLINE,))
+            yield Conflict(Topic.TIME, f"revoked {deadline}", reason, (Remedy.DEADLINE,))
 
 
 def _is_revoked(last_dated_row: PlatformRow, rows: Sequence[PlatformRow]) -> bool:
@@ -273,15 +299,24 @@ def _was_applied(facts: Facts, row: PlatformRow) -> bool:
     return False
 
 
-def _compare_late_mark(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
-    """Report work that Canvas marks as late, and that escapes the penalty for lack of a time."""
-    if attempt.fault or Kind.LATE_WITHOUT_TIME not in map(kind_of, attempt.remarks):
-        return
+def _find_unknown_time(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
+    """Report work that may be late, and that escapes the penalty for lack of a time."""
     policy = late_policy_for(facts, student)
-    has_penalty = policy.per_day and policy.due_for(student)
-    if has_penalty and find_submission_time(facts, student, attempt) is None:
+    due = policy.due_for(student)
+    if attempt.fault or not (policy.per_day and due):
+        return
+    if find_submission_time(facts, student, attempt):
+        return
+    if Kind.LATE_WITHOUT_TIME in map(kind_of, attempt.remarks):
         reason = "the platform marks the submission as late, but its time is unknown"
-        yield Conflict("late", reason, (Remedy.TIME,))
+        yield Conflict(Topic.TIME, "late", reason, (Remedy.TIME,))
+    elif facts.holds_doubts and not attempt.problem:
+        # Canvas marks every late file, and `_compare_work` checks the time in a worksheet.
+        is_canvas = sender(attempt.platform_name).platform == "Canvas"
+        is_listed = any(row.submitted for row in _choose_work_rows(facts, student))
+        if not (is_canvas or is_listed) and find_recording_time(facts, attempt) > due:
+            reason = "the submission time is unknown, so nothing is deducted for late work"
+            yield Conflict(Topic.TIME, "no time", reason, (Remedy.DATES, Remedy.TIME))
 
 
 def _compare_groups(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
@@ -289,7 +324,7 @@ def _compare_groups(facts: Facts, student: str, attempt: Attempt) -> Iterator[Co
     for row in _list_work_rows(facts, student)[-1:]:
         if group and row.group and fold_word(group) != fold_word(row.group):
             reason = f"the platform lists the group {row.group!r}, but the work of {group!r} counts"
-            yield Conflict(f"group {row.group}", reason, (Remedy.GROUPS,))
+            yield Conflict(Topic.GROUP, f"group {row.group}", reason, (Remedy.GROUPS,))
 
 
 def _format_moment(moment: Moment | None) -> str:
@@ -308,23 +343,27 @@ def _compare_releases(facts: Facts, student: str, attempt: Attempt) -> Iterator[
         return
     if predates_upgrade(facts, list_verdicts(facts, student, attempt)):
         reason = f"the points are still those of k8sedu {upgrade.upgraded_from}"
-        yield Conflict(f"upgrade {upgrade.version}", reason, (Remedy.GRADING,))
+        yield Conflict(Topic.UPGRADE, f"upgrade {upgrade.version}", reason, (Remedy.GRADING,))
         return
     for question, before, after in find_changed_points(facts, student, attempt):
         reason = (
             f"the upgrade from k8sedu {upgrade.upgraded_from} has changed the checks' points for"
             f" {question} from {before:g} to {after:g}"
         )
-        yield Conflict(f"upgrade {upgrade.version} {question}", reason, (Remedy.OVERRIDE,))
+        yield Conflict(
+            Topic.UPGRADE, f"upgrade {upgrade.version} {question}", reason, (Remedy.OVERRIDE,)
+        )
     for question in find_doubtful_questions(facts, student, attempt):
         reason = (
             f"the upgrade from k8sedu {upgrade.upgraded_from} has changed a classmate's points for"
             f" {question}, and that release has not graded this notebook"
         )
-        yield Conflict(f"upgrade {upgrade.version} {question}", reason, (Remedy.OVERRIDE,))
+        yield Conflict(
+            Topic.UPGRADE, f"upgrade {upgrade.version} {question}", reason, (Remedy.OVERRIDE,)
+        )
 
 
-# -- other attempts --------------------------------------------------------------------------------
+# -- former groups ---------------------------------------------------------------------------------
 
 
 def _find_orphaned_attempts(facts: Facts, student: str) -> Iterator[Conflict]:
@@ -346,10 +385,10 @@ def _find_orphaned_attempts(facts: Facts, student: str) -> Iterator[Conflict]:
                 "the groups have changed, and an earlier release did not record who sent"
                 f" #{attempt_id}"
             )
-            yield Conflict(subject, reason, (Remedy.SENDERS,))
+            yield Conflict(Topic.GROUP, subject, reason, (Remedy.SENDERS,))
         elif origin.group and any(member in facts.groups for member in members):
             reason = f"the group {origin.group!r} has sent #{attempt_id}, but no longer exists"
-            yield Conflict(subject, reason, (Remedy.GROUPS, Remedy.WITHDRAWAL))
+            yield Conflict(Topic.GROUP, subject, reason, (Remedy.GROUPS, Remedy.WITHDRAWAL))
 
 
 def _find_departed_senders(facts: Facts, student: str) -> Iterator[Conflict]:
@@ -365,42 +404,4 @@ def _find_departed_senders(facts: Facts, student: str) -> Iterator[Conflict]:
         has_left = facts.class_list and teammate not in facts.class_list
         if has_left and list_candidates(facts, teammate):
             reason = f"{teammate} has left the class, so their notebook counts only if they stay in the group"
-            yield Conflict(f"left {teammate}", reason, (Remedy.GROUPS,))
-
-
-def _find_unordered_attempts(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
-    """Report a teammate's notebook from the same download, unless its time is earlier."""
-    if student not in facts.groups or attempt.problem or not attempt.folder:
-        return
-
-    def identify_download(recorded: Attempt) -> tuple[str, str]:
-        return recorded.folder, facts.entries[recorded.id - 1].at
-
-    for other in list_candidates(facts, student):
-        is_ordered = other.time and attempt.time and other.time != attempt.time
-        is_same_sender = facts.origin_of(other) == facts.origin_of(attempt)
-        if is_ordered or is_same_sender or other.digest == attempt.digest:
-            continue
-        if identify_download(other) == identify_download(attempt):
-            reason = f"the group has sent both #{other.id} and #{attempt.id}, in an unknown order"
-            yield Conflict(f"order {other.id}", reason, (Remedy.WITHDRAWAL,))
-
-
-def _find_later_attempts(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
-    """Report a notebook that is later according to `--handed-in`. That option does not choose the
-    attempt, because its time may be either the true one or an excuse.
-    """
-
-    def find_time(recorded: Attempt) -> datetime | None:
-        decision = None if recorded.time else find_time_decision(facts, student, recorded)
-        moment = decision.date if decision else recorded.time
-        return moment.in_zone(facts.policy.late_rule.zone) if moment else None
-
-    for other in list_candidates(facts, student):
-        if other.digest == attempt.digest:
-            continue
-        other_time = find_time(other)
-        counted_time = find_time(attempt)
-        if other_time and counted_time and other_time > counted_time:
-            reason = f"#{attempt.id} counts, but by --handed-in, #{other.id} was submitted later"
-            yield Conflict(f"order {other.id}", reason, (Remedy.WITHDRAWAL,))
+            yield Conflict(Topic.GROUP, f"left {teammate}", reason, (Remedy.GROUPS,))

@@ -3,10 +3,11 @@
 A decision's `matter` is its kind, and its `basis` is the answer and the test that the grader saw.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from k8sedu.homework.marking.doubts import Topic
 from k8sedu.homework.marking.manual_points import MAX_BONUS, HandError, parse_points
 from k8sedu.homework.marking.results import BONUS, Result
 from k8sedu.homework.record.attempts import list_personal_decisions
@@ -26,8 +27,11 @@ from k8sedu.homework.record.grades import (
     rescale_points,
 )
 from k8sedu.homework.record.moments import Moment, is_same_moment
+from k8sedu.homework.record.remedies import Remedy
 from k8sedu.homework.submissions.students import EVERYONE
 from k8sedu.text.spelling import fold_word
+
+ALL_TOPICS = frozenset(Topic)
 
 
 class Signature(NamedTuple):
@@ -230,18 +234,33 @@ def withdraw_outdated(facts: Facts, student: str, signature: Signature) -> None:
         withdraw(facts, earlier, signature)
 
 
-def accept_unchecked(facts: Facts, student: str, signature: Signature) -> None:
+def accept_unchecked(
+    facts: Facts, student: str, signature: Signature, topics: Collection[Topic] = ALL_TOPICS
+) -> None:
     """Let unchecked questions count with the points that they have, until the notebook or the
     assignment changes.
     """
-    if derive_grade(facts, student).unchecked:
+    grade = derive_grade(facts, student)
+    if grade.unchecked and grade.unchecked_topic in topics:
         _accept_as_is(facts, student, "", signature)
 
 
-def accept_conflicts(facts: Facts, student: str, signature: Signature) -> None:
+def find_rejectable(facts: Facts, student: str, topics: Collection[Topic]) -> Fact | None:
+    """Return the attempt that counts, if leaving it out is a remedy for one of these doubts."""
+    grade = derive_grade(facts, student)
+    conflicts = (conflict for conflict in grade.conflicts if conflict.topic in topics)
+    is_remedy = any(Remedy.REJECTION in conflict.remedies for conflict in conflicts)
+    return facts.entries[grade.attempt.id - 1] if grade.attempt and is_remedy else None
+
+
+def accept_conflicts(
+    facts: Facts, student: str, signature: Signature, topics: Collection[Topic] = ALL_TOPICS
+) -> None:
     """Let a grade count despite its conflicts, until another notebook counts."""
     grade = derive_grade(facts, student)
     for conflict in grade.conflicts:
+        if conflict.topic not in topics:
+            continue
         acceptance = Decision(
             student=student,
             matter=Matter.CONFLICT,

@@ -40,9 +40,10 @@ def explain_grade(facts: Facts, grade: Grade) -> Iterator[str]:
         state = withdrawal or _describe_effect(facts, grade, decision)
         yield f"  {describe_decision(decision)}: {state}"
     for flag in result.flags:
-        yield f"note: {one_line(flag)}"
-    for doubt in result.unsettled:
-        yield f"unsettled: {one_line(doubt)}"
+        if flag not in result.unsettled:
+            yield f"note: {one_line(flag)}"
+    for doubt, topic in grade.doubts.items():
+        yield f"unsettled: {one_line(doubt)} [{topic}]"
     for review in grade.outdated:
         yield from _compare_answers(review)
 

@@ -376,6 +376,13 @@ class Facts:
         # In format 1, a time stays with the student. Moving it would change stored points.
         return decision.is_for_group or self.senders.origin_of(attempt_id).is_certain
 
+    @property
+    def holds_doubts(self) -> bool:
+        """Return False for a class that k8sedu 0.9.0 or earlier has graded. Its stored grades keep
+        their points and status, so the rules that came later do not apply to it.
+        """
+        return bool(self.release.version)
+
     def attempts_of(self, student: str) -> list[Attempt]:
         """Return all attempts that a student, a teammate or their group has sent, with their latest
         details, in the order in which they were first recorded. This includes withdrawn ones.

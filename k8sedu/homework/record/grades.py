@@ -10,7 +10,7 @@ The function is pure: it reads no file and no clock, and no earlier grade. A gra
 3. the late penalty on the sum of these;
 4. the class's bonus and the student's own.
 
-A grade is *unsettled* if other facts contradict the attempt that counts, if a question was not
+A grade is *unsettled* if other facts put the attempt that counts in doubt, if a question was not
 checked, or if the answer or the test behind a personal decision has changed. A decision on another
 answer does not count, whereas one on the same answer counts for now, even if its test has changed.
 
@@ -21,6 +21,7 @@ is what the grader saw.
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from k8sedu.homework.marking.doubts import Topic
 from k8sedu.homework.marking.results import (
     BONUS,
     NO_DEADLINE,
@@ -30,7 +31,7 @@ from k8sedu.homework.marking.results import (
     Result,
 )
 from k8sedu.homework.record import attempts, basis
-from k8sedu.homework.record.conflicts import Conflict, list_conflicts
+from k8sedu.homework.record.conflicts import list_conflicts
 from k8sedu.homework.record.facts import (
     WHOLE_CLASS,
     Attempt,
@@ -41,16 +42,14 @@ from k8sedu.homework.record.facts import (
     Matter,
     Total,
 )
+from k8sedu.homework.record.not_counted import describe_uncounted_work
+from k8sedu.homework.record.remedies import Conflict
 from k8sedu.homework.record.verdicts import Checked, look_up_checks
 from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.submissions.roster import DRAFT
-from k8sedu.language import Words, inflect
+from k8sedu.language import inflect
 
 WITHDRAWN = Remark("earlier points or submissions no longer count", Kind.WITHDRAWN)
-EARLIER_WORK = Words(
-    "the last file submitted could not be graded, so this result is for an earlier notebook",
-    "最后提交的文件无法批改，因此这份成绩依据的是之前提交的笔记本",
-)
 
 
 class Review(NamedTuple):
@@ -81,6 +80,21 @@ class Grade(NamedTuple):
         """Return the decisions that a person has to keep or withdraw."""
         return [review for review in self.reviews if review.doubt]
 
+    @property
+    def unchecked_topic(self) -> Topic:
+        """Return the kind of doubt that the unchecked questions raise."""
+        return Topic.RESUBMISSION if self.checked.has_run else Topic.UNCHECKED
+
+    @property
+    def doubts(self) -> dict[str, Topic]:
+        """Return each reason why the grade is unsettled, with its kind."""
+        unchecked = _describe_unchecked(self.checked, self.unchecked)
+        return {
+            **dict.fromkeys(unchecked, self.unchecked_topic),
+            **{conflict.reason: conflict.topic for conflict in self.conflicts},
+            **{review.doubt: Topic.DECISION for review in self.outdated},
+        }
+
 
 def derive_grades(facts: Facts) -> list[Grade]:
     """Return the grade of every student in the table."""
@@ -103,15 +117,14 @@ def derive_grade(facts: Facts, student: str) -> Grade:
     result = _apply_decisions(checked.result, applied, reviews)
     result = _add_submission_details(facts, result, attempt)
     unchecked = _list_undecided_questions(facts, checked, applied)
-    conflicts = list_conflicts(facts, student, attempt)
-    doubts = [conflict.reason for conflict in conflicts]
-    doubts += [review.doubt for review in reviews if review.doubt]
+    conflicts = list_conflicts(facts, result, attempt)
+    grade = Grade(result, attempt, checked, reviews, applied, unchecked, conflicts)
     total = facts.latest(Total, student)
+    notes = dict.fromkeys([*describe_uncounted_work(facts, result, attempt), *result.notes])
     result = result._replace(
-        unsettled=(*_describe_unchecked(checked, unchecked), *doubts),
-        change=total.change if total else None,
+        unsettled=tuple(grade.doubts), notes=tuple(notes), change=total.change if total else None
     )
-    return Grade(result, attempt, checked, reviews, applied, unchecked, conflicts)
+    return grade._replace(result=result)
 
 
 # -- which decisions count -------------------------------------------------------------------------
@@ -322,9 +335,6 @@ def _add_submission_details(facts: Facts, result: Result, attempt: Attempt | Non
         )
     elif not result.changes and _has_withdrawals(facts, student):
         result = result._replace(flags=(*result.flags, WITHDRAWN))
-    if attempts.find_unusable_resubmission(facts, student):
-        notes = dict.fromkeys([EARLIER_WORK.in_(result.language), *result.notes])
-        result = result._replace(notes=tuple(notes))
     if student in facts.policy.stored_penalties:
         return result
     policy = attempts.late_policy_for(facts, student)
@@ -356,11 +366,15 @@ def _has_withdrawals(facts: Facts, student: str) -> bool:
 
 def _list_flags(facts: Facts, student: str, attempt: Attempt) -> Iterator[str]:
     time_decision = attempts.find_time_decision(facts, student, attempt)
-    for remark in attempt.remarks:
-        if not (time_decision and kind_of(remark) is Kind.LATE_WITHOUT_TIME):
-            yield remark
+    resolved = {
+        Kind.LATE_WITHOUT_TIME: bool(time_decision),
+        Kind.OTHER_OWNER: not attempts.is_borrowed(facts, attempt),
+    }
+    yield from (remark for remark in attempt.remarks if not resolved.get(kind_of(remark)))
     if time_decision and time_decision.basis.notebook not in ("", attempt.digest):
-        yield "the notebook has changed since its time was set with --handed-in; that time counts"
+        text = "the notebook has changed since its time was set with --handed-in; that time counts"
+        has_penalty = attempts.late_policy_for(facts, student).per_day
+        yield Remark(text, Kind.INHERITED_TIME if has_penalty else Kind.NOTE)
     class_list_entry = facts.class_list.get(student)
     if class_list_entry and class_list_entry.is_draft and not attempt.fault:
         yield DRAFT

@@ -62,7 +62,8 @@ def _format_row(result: Result, name: str, questions: list[str]) -> list[Any]:
         " ".join(result.open),
     ]
     # a student's error message must not look like a second note
-    other_notes = (one_line(note).replace(";", ",") for note in (*result.flags, *result.notes))
+    remarks = (note for note in (*result.flags, *result.notes) if note not in result.unsettled)
+    other_notes = (one_line(note).replace(";", ",") for note in remarks)
     doubts = (f"unsettled: {one_line(doubt).replace(';', ',')}" for doubt in result.unsettled)
     notes = "; ".join((*doubts, *describe_overrides(result), *other_notes))
     not_asked = "" if result.status == "graded" else 0  # a question of another edition

@@ -35,11 +35,11 @@ import k8sedu
 from k8sedu.homework import sandbox
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.marking.doubts import list_doubtful_flags
 from k8sedu.homework.marking.downloads import task_of
 from k8sedu.homework.marking.marking import Settings, Task, assembled, mark_task
 from k8sedu.homework.marking.own_edition import Editions, scale_to
 from k8sedu.homework.marking.results import Result
-from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.reports.export import as_text, gradescope
 from k8sedu.homework.reports.feedback import WORDS
 from k8sedu.homework.reports.requirements import requirements_of
@@ -253,7 +253,7 @@ def _grade_now(task: Task, total: float) -> Any:
             " Let Gradescope run it again"
         )
     _expect_all_checked(result)
-    _expect_nothing_lacking(result)
+    _expect_no_doubt(result)
     marks = gradescope(scale_to(result, total))
     marks["extra_data"]["sandbox"] = sandbox_name
     if task.settings.unsandboxed:
@@ -271,15 +271,12 @@ def _expect_all_checked(result: Result) -> None:
         )
 
 
-def _expect_nothing_lacking(result: Result) -> None:
-    """Give no marks if the student may have lost points only because of WebAssembly."""
-    lacking = [flag for flag in result.flags if kind_of(flag) is Kind.SANDBOX_LACKS_FEATURE]
-    if lacking and not all(
-        check.holds for question in result.questions for check in question.checks
-    ):
+def _expect_no_doubt(result: Result) -> None:
+    """Give no marks if a remark could change them, because only a person can settle that."""
+    if doubt := next(list_doubtful_flags(result), ""):
         sys.exit(
-            f"this notebook gets no grade ({lacking[0]}). Then upload the autograder again with"
-            " the grades"
+            f"this notebook gets no grade ({doubt}). Grade it on your own machine, and then upload"
+            " the autograder again with the grades"
         )
 
 

@@ -22,7 +22,7 @@ from typing import NamedTuple
 from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import NotebookError
-from k8sedu.homework.remarks import Kind, kind_of
+from k8sedu.homework.remarks import Kind, as_remark, kind_of
 from k8sedu.homework.submissions import notes
 from k8sedu.homework.submissions.archives import unpack, unpack_inner
 from k8sedu.homework.submissions.folder_entries import LATE_NOTE
@@ -47,12 +47,16 @@ from k8sedu.homework.submissions.students import (
     place_name,
     restore_leading_zeros,
 )
+from k8sedu.homework.submissions.submitted_files import read_content
 from k8sedu.homework.submissions.times import UNKNOWN_ZONE, stamp
 from k8sedu.homework.submissions.wrong_files import looks_wrong
 from k8sedu.host.files import write_whole
 from k8sedu.language import plural
 from k8sedu.outputs.private import fill_private_folder
 from k8sedu.text.spelling import fold_word
+
+DOWNLOAD_FLAGS = (Kind.UNUSED_FILE, Kind.UNKNOWN_SENDER, Kind.POSSIBLE_GROUP)
+"""The flags that `grade` cannot find out again from the sorted folders."""
 
 
 class Collected(NamedTuple):
@@ -173,7 +177,7 @@ def _arrange_folders(
     submissions: Sequence[Submission], all_work: Sequence[Submission]
 ) -> Iterator[tuple[Path, Sequence[Submission]]]:
     """Yield the main folder with the submissions that count, and then a subfolder for each notebook
-    that another member of a group has sent, or that belongs to another attempt and may be wrong.
+    that another member of a group has sent, or that belongs to another attempt.
     """
     yield Path(), submissions
     counted = {submission.student: submission for submission in submissions if submission.path}
@@ -193,15 +197,19 @@ def _build_notes(
 ) -> Notes:
     platform_names = {}
     origins = {}
+    remarks = {}
     all_groups = dict(groups)
     for submission in submissions:
+        if flags := [flag for flag in submission.remarks if kind_of(flag) in DOWNLOAD_FLAGS]:
+            digest = nb.digest_of(read_content(submission.path))
+            remarks[place_name(submission.student)] = {digest: tuple(map(as_remark, flags))}
         if submission.sent:
             platform_names[submission.student] = _restore_platform_name(submission)
         if submission.group or submission.origin:
             origins[place_name(submission.student)] = submission.sent_by
         if submission.group and submission.group not in groups.values():
             all_groups[submission.sent_by.group or name_team(submission.group)] = submission.group
-    return Notes(platform_names, all_groups, str(zone or ""), origins)
+    return Notes(platform_names, all_groups, str(zone or ""), origins, remarks=remarks)
 
 
 def _restore_platform_name(submission: Submission) -> str:

@@ -66,7 +66,8 @@ def conceal_hidden_checks(result: Result) -> Result:
     )
     if result.until:
         questions = tuple(map(visible_part, questions))
-        result = result._replace(max=sum(question.max for question in questions))
+        # A doubt may depend on hidden checks, and these points are not final anyway.
+        result = result._replace(max=sum(question.max for question in questions), unsettled=())
     return result._replace(questions=questions)
 
 

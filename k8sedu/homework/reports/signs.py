@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.answers.as_python import remove_check_imports
+from k8sedu.homework.answers.packed_code import executes_packed_code
 from k8sedu.homework.answers.submission import PRELUDE
 from k8sedu.homework.assignment.assignment import Assignment, given_of
 from k8sedu.homework.assignment.notebook import SOLUTION, inside_region
@@ -25,7 +26,6 @@ from k8sedu.homework.assignment.split import tree_of
 from k8sedu.homework.marking.evidence import has_sandbox, values_of
 from k8sedu.homework.marking.groups import one_per_group
 from k8sedu.homework.marking.results import Result
-from k8sedu.homework.reports.packed_code import executes_packed_code
 
 PACKED = "code hidden in a string"
 SAME = "the same long strings as the reference solutions produce"

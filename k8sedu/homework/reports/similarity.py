@@ -31,12 +31,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from html import escape
 from typing import NamedTuple
 
+from k8sedu.homework.answers.packed_code import packed_code
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.notebook import Notebook
 from k8sedu.homework.marking.groups import one_per_group
 from k8sedu.homework.marking.results import Result
-from k8sedu.homework.reports.packed_code import packed_code
 from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.reports.signs import Sign
 from k8sedu.homework.reports.variants import original_of

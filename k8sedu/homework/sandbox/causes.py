@@ -14,6 +14,8 @@ Left out: errors that the code catches, and those of programs, which are only an
 import re
 from collections.abc import Mapping
 
+from k8sedu.homework.remarks import Kind, Remark
+
 CAUSES = {
     r"\[Errno 13\] Permission denied(?!:)|gaierror|name resolution|Failed to establish a new conn": (
         "the code opened a socket, but there is no network, not even localhost"
@@ -52,7 +54,11 @@ LIMITS = {
     "files": "the code wrote more than allowed (files_mb, and 4,096 files)",
 }
 """Why the sandbox has killed a job → the cause."""
-HIDDEN_TIME = "the notebook's time (notebook_s) ran out during the hidden checks"
+HIDDEN_TIME = Remark("the notebook's time (notebook_s) ran out during the hidden checks", Kind.NOTE)
+NARROW_INTEGERS = (
+    "the code uses NumPy, whose integers have 32 bits in the WebAssembly sandbox and overflow"
+    " silently; grade this notebook on Linux"
+)
 
 
 def cause_of(says: str, more: Mapping[str, str] | None = None) -> str:

@@ -11,6 +11,7 @@ from base64 import b64encode
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
+from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.sandbox import causes, contents
 from k8sedu.homework.sandbox.inside import ipython
 from k8sedu.homework.sandbox.job import (
@@ -206,7 +207,7 @@ def build_outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
     if later_reply:
         notes += later_reply.notes
     if raw.is_cut:
-        notes.append("output cut")
+        notes.append(Remark("output cut", Kind.NOTE))
     if ended == "time" and later_reply is not None:
         notes.append(causes.HIDDEN_TIME)
     if ended == "killed" and raw.status is not None and raw.status["exit"] == _SIGKILL_EXIT:

@@ -14,6 +14,7 @@ import json
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
+from k8sedu.homework.remarks import Remark
 from k8sedu.homework.sandbox.job import REASONS, CellReport, Job, Refusal, Value, make_refusal
 
 MAX_MESSAGE_CHARS = 2_000
@@ -71,7 +72,7 @@ def read(text: bytes, job: Job, word: str) -> Reply:
         answers,
         cells,
         is_complete,
-        notes=("forged result",) if forged_count else (),
+        notes=(Remark("forged result"),) if forged_count else (),
         started=started,
     )
 

@@ -8,13 +8,14 @@ Left out: archives, which `collect` unpacks.
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime, tzinfo
 from pathlib import Path
 from typing import NamedTuple
 from unicodedata import normalize
 
 from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.remarks import Remark
 from k8sedu.homework.submissions import notes
 from k8sedu.homework.submissions.origins import Origin
 from k8sedu.homework.submissions.owners import Owner, read_owner
@@ -67,6 +68,8 @@ class Entry(NamedTuple):
     sent: str = ""
     origin: Origin | None = None
     """The actual sender, if `collect` has copied a group's notebook into this folder."""
+    remarks: Mapping[str, tuple[Remark, ...]] = {}
+    """The digest of a notebook → what `collect` has noticed about it."""
 
 
 def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
@@ -96,7 +99,10 @@ def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
             )
             all_entries += [
                 entry._replace(
-                    source=path, sent=platform_name, origin=download_notes.origins.get(path.name)
+                    source=path,
+                    sent=platform_name,
+                    origin=download_notes.origins.get(path.name),
+                    remarks=download_notes.remarks.get(path.name, {}),
                 )
                 for submitter in senders
                 for entry in read_entry(path, submitter, zone)

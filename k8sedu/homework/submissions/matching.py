@@ -2,7 +2,7 @@
 
 Names are looked up in the class list. Without one, the class consists of the students for whom the
 notebooks were created. If a student hands in another student's notebook, it is graded with the
-questions in it, and the grader gets a note.
+questions in it, and the grade is unsettled.
 
 Left out: detecting who did the work for whom.
 """
@@ -11,6 +11,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 
+from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.submissions.file_names import FileNames, Reading
 from k8sedu.homework.submissions.origins import Origin
 from k8sedu.homework.submissions.owners import Owner
@@ -43,6 +44,9 @@ class SenderMatcher:
                 self.senders[owner.student].add(sender._replace(submitted=None, file=""))
         self.is_listed = bool(students)
         self.people = Directory(students or map(Student, self.senders))
+        known_count = sum(self.people.find(owner) is not None for owner in self.senders)
+        self._has_other_ids = known_count * 2 < len(self.senders)
+        """True if the class list does not use the ids for which the notebooks were released."""
         self.file_names = FileNames(students, free_form_names, assignment)
         self.groups = {fold_word(name): members for name, members in (groups or {}).items()}
         self._group_names = {fold_word(name): name for name in groups or {}}
@@ -58,7 +62,9 @@ class SenderMatcher:
         made_for = self.people.find(owner.student) if _is_named(owner) else None
         if origin := self.find_sending_group(by):
             group = origin.students
-            return file_name(made_for.id if made_for and made_for.id in group else group[0]), ()
+            if made_for is None or made_for.id in group:
+                return file_name(made_for.id if made_for else group[0]), ()
+            return file_name(group[0]), _note_other_owner(origin.group, owner)
         by = self._drop_group_id(by)
         reading = self._interpret_names(by)
         submitter = self.people.find(reading.students[0]) if reading.is_sure else None
@@ -71,9 +77,8 @@ class SenderMatcher:
         if submitter is None:
             student_id = "" if self.is_listed else self._make_unlisted_id(by)
             return student_id, _note_other_owner(by.called, owner)
-        # An unknown owner is not suspicious: the class list may use different ids for all students.
         is_own = made_for == submitter or (
-            made_for is None and not self._has_several_senders(owner)
+            made_for is None and self._has_other_ids and not self._has_several_senders(owner)
         )
         notes = self._note_possible_group(by, submitter)
         if not is_own:
@@ -141,7 +146,7 @@ class SenderMatcher:
             f"Canvas calls the file {sender.called[:60]!r}, which is not {submitter.name!r}; if it is a"
             " group's, name its students with --groups"
         )
-        return (note,)
+        return (Remark(note, Kind.POSSIBLE_GROUP),)
 
     def list_possible_senders(self, sender: Sender) -> tuple[str, ...]:
         """Return the ids of all students who may be the sender, if the names do not settle it."""
@@ -184,7 +189,7 @@ class SenderMatcher:
             f"the file is called {sender.called[:60]!r}; the notebook was made for"
             f" {owner.student[:60]!r}, and is graded as theirs"
         )
-        return (note,)
+        return (Remark(note, Kind.UNKNOWN_SENDER),)
 
 
 def is_moodle_folder_of(student: Student, name: str) -> bool:
@@ -209,4 +214,4 @@ def _note_other_owner(student: str, owner: Owner) -> tuple[str, ...]:
         f"the notebook was made for {name!r} and submitted by {student!r}; it was graded with"
         f" {name}'s parameters"
     )
-    return (note,)
+    return (Remark(note, Kind.OTHER_OWNER),)

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.submissions.origins import Origin, name_team
 from k8sedu.host.files import read_record, write_whole
 
@@ -18,9 +19,9 @@ FILE = "_collected.json"
 submissions.
 """
 SUPERSEDED = "_superseded"
-"""The folder for notebooks that do not count, because a teammate has sent a later one or because
-they look wrong. They may count if the groups change, or if the grader accepts them. Each has a
-numbered subfolder with its own notes.
+"""The folder for notebooks that do not count, because the student or a teammate has sent a later
+one, or because they look wrong. They may count if the groups change, or after a grader's decision.
+Each has a numbered subfolder with its own notes.
 """
 
 
@@ -36,6 +37,8 @@ class Notes(NamedTuple):
     """Student → the sender of the group's notebook, of which the student's folder has a copy."""
     grouped_at: str = ""
     """When `collect` ran, if a person passed the groups to it."""
+    remarks: Mapping[str, Mapping[str, tuple[Remark, ...]]] = {}
+    """Student → the digest of a notebook → the flags that only the download itself shows."""
 
 
 def read(folder: Path) -> Notes:
@@ -60,9 +63,20 @@ def _parse_notes(data: Mapping[str, Any]) -> Notes:
             for members in groups.values()
             for student in members
         }
-    return Notes(dict(data["sent"]), groups, str(data["zone"]), origins, data.get("grouped_at", ""))
+    remarks = {
+        student: {digest: tuple(Remark(text, Kind(kind)) for text, kind in flags)}
+        for student, digest, flags in data.get("remarks", ())
+    }
+    grouped_at = data.get("grouped_at", "")
+    return Notes(dict(data["sent"]), groups, str(data["zone"]), origins, grouped_at, remarks)
 
 
 def write(folder: Path, notes: Notes) -> None:
     """Write the notes into a folder of submissions."""
-    write_whole(folder / FILE, json.dumps(notes._asdict(), ensure_ascii=False, indent=1))
+    remarks = [
+        (student, digest, [(flag, flag.kind) for flag in flags])
+        for student, by_digest in notes.remarks.items()
+        for digest, flags in by_digest.items()
+    ]
+    data = notes._asdict() | {"remarks": remarks}
+    write_whole(folder / FILE, json.dumps(data, ensure_ascii=False, indent=1))

@@ -33,7 +33,7 @@ GRADESCOPE_FOLDER = re.compile(r"submission_\d+")
 
 # The module's docstring has an example for each of these patterns.
 _CANVAS = re.compile(
-    r"(?:(?!anon_|LATE_anon_)(?P<name>.*?)_)?(?P<late>LATE_)?(?P<user>\d+|anon_[^_]+)_(?:\d+_(?P<file>.+)|(?P<page>text|link))"
+    r"(?:(?!anon_|LATE_anon_)(?P<name>.*?)_)?(?P<late>LATE_)?(?P<user>\d+|anon_[^_]+)_(?:(?P<attachment>\d+)_(?P<file>.+)|(?P<page>text|link))"
 )
 _MOODLE = re.compile(
     r"(?P<name>.+?)(?:_(?P<user>\d+))?_assignsubmission_(?:file|onlinetext)(?:_(?P<file>.*))?"
@@ -100,6 +100,19 @@ def sender(name: str) -> Sender:
         names = tuple(filter(None, (f"Canvas {match['user']}", match["name"])))
         return Sender(names, "Canvas", match["file"] or match["page"], is_late=bool(match["late"]))
     return Sender((name,))
+
+
+def read_attachment_number(name: str) -> int | None:
+    """Return the number that Canvas gave to an uploaded file. Later uploads have higher numbers.
+
+    >>> read_attachment_number("lovelaceada_LATE_12345_678901_raft-1.ipynb")
+    678901
+    """
+    match = _CANVAS.fullmatch(name)
+    if not (match and match["attachment"] and sender(name).platform == "Canvas"):
+        return None
+    # In `team_3_12345_678901_raft`, either the name ends with a number or the file begins with one.
+    return None if re.match(r"\d+_", match["file"]) else int(match["attachment"])
 
 
 def _parse_brightspace_time(match: re.Match[str]) -> datetime | None:

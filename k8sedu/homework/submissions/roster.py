@@ -224,6 +224,8 @@ def match_entries(
                 fault = _explain_unlisted_sender(name, entry.sender, is_grouped=bool(groups))
             late = (LATE,) if entry.sender.is_late and submitted is None else ()
             notes = (*remarks, *late, *_note_ignored_notebooks(entry, notebook, assignment))
+            if entry.remarks:
+                notes += entry.remarks.get(nb.digest_of(read_content(path)), ())
             submission = Submission(
                 student=name,
                 path=None if fault else path,
@@ -396,9 +398,9 @@ def _note_ignored_notebooks(
         return ()
     note = (
         f"{chosen.path.name} counts, not {names}, which also belongs to {assignment!r};"
-        " remove the one that should not count"
+        " to choose another, grade it from a folder of its own"
     )
-    return (note,)
+    return (Remark(note, Kind.UNUSED_FILE),)
 
 
 def _is_named_after(notebook: FoundNotebook, assignment: str) -> bool:
@@ -430,7 +432,7 @@ def choose_submission(
     if len(times) == len(candidates) and len(set(times)) > 1:
         latest = [attempt for attempt in candidates if attempt.submitted == max(times)]
         last = choose_submission(student, latest, assignment, is_wrong)
-        remark = f"{len(set(times))} attempts were submitted; the latest counts"
+        remark = Remark(f"{len(set(times))} attempts were submitted; the latest counts", Kind.NOTE)
         return last._replace(remarks=(*last.remarks, remark))
     candidates = [
         attempt for attempt in candidates if has_answers(FoundNotebook(attempt.path))

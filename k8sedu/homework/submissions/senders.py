@@ -1,4 +1,4 @@
-"""List one submission for each sender of a download, and the wrong files of other attempts.
+"""List one submission for each attempt of each sender of a download.
 
 The record keeps all of them, although only one counts for a group. If the groups are corrected
 later, no student's work is missing.
@@ -33,7 +33,7 @@ def list_by_sender(
     is_wrong: IsWrong,
     earlier_groups: Groups = MappingProxyType({}),
 ) -> list[Submission]:
-    """Return the latest submission of each student or group that has sent one. A file may still be
+    """Return the attempts of each student or group, the one that counts last. A file may still be
     named after one of the `earlier_groups`.
     """
     by_origin: dict[Origin, list[Submission]] = defaultdict(list)
@@ -44,15 +44,15 @@ def list_by_sender(
             by_origin[submission.sent_by].append(submission)
     teams = {student: members for members in groups.values() for student in members}
     by_team: dict[object, list[Submission]] = defaultdict(list)
-    wrong_uploads = []
+    other_uploads = []
     for origin, files in by_origin.items():
         submission = choose_submission(files[0].student, files, assignment, is_wrong)
-        wrong_uploads += _list_wrong_uploads(files, submission, assignment, is_wrong)
+        other_uploads += _list_other_uploads(files, submission, assignment, is_wrong)
         team = groups.get(origin.group) if origin.group else teams.get(origin.students[0])
         is_known = team and origin.is_certain
         by_team[team if is_known else origin].append(submission._replace(origin=origin))
     work = [_select_work(sent, assignment, is_wrong) for sent in by_team.values()]
-    return [*wrong_uploads, *chain.from_iterable(work)]
+    return [*other_uploads, *chain.from_iterable(work)]
 
 
 def _drop_wrong_notebooks(entry: Entry, is_wrong: IsWrong) -> Entry:
@@ -65,21 +65,21 @@ def _drop_wrong_notebooks(entry: Entry, is_wrong: IsWrong) -> Entry:
     return entry._replace(notebooks=tuple(work)) if work else entry
 
 
-def _list_wrong_uploads(
+def _list_other_uploads(
     files: Sequence[Submission], chosen: Submission, assignment: str, is_wrong: IsWrong
 ) -> list[Submission]:
-    """Return a wrong notebook for each other attempt of one sender, oldest first. The record then
-    has the same facts as if each attempt had come in its own download.
+    """Return a notebook for each other attempt of one sender, oldest first. The record then has the
+    same facts as if each attempt had come in its own download.
     """
-    by_time = {}
+    by_time = defaultdict(list)
     for file in files:
-        if not (file.path and file.submitted and chosen.submitted):
-            continue
-        names_other = file.owner.assignment not in ("", assignment)
-        is_foreign = names_other and chosen.owner.assignment == assignment
-        if file.submitted != chosen.submitted and (is_foreign or is_wrong(file.path)):
-            by_time[file.submitted] = file
-    return [by_time[time] for time in sorted(by_time)]
+        if file.path and file.submitted and chosen.submitted not in (None, file.submitted):
+            by_time[file.submitted].append(file)
+    uploads = [
+        choose_submission(chosen.student, by_time[time], assignment, is_wrong)
+        for time in sorted(by_time)
+    ]
+    return [upload for upload in uploads if upload.path]
 
 
 def _select_work(

@@ -10,7 +10,7 @@ import pytest
 from k8sedu.homework.assignment.notebook import digest_of
 from k8sedu.homework.exchange import RECEIPT, address_pages
 from k8sedu.homework.marking.refusals import Screen
-from k8sedu.homework.record.grades import EARLIER_WORK
+from k8sedu.homework.record.not_counted import EARLIER_WORK
 from k8sedu.homework.reports.autograder import find_stored_marks
 from tests.homework.record import course
 from tests.homework.record.course import (

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from support.needs import has_sandbox
 
+from k8sedu.homework.answers.packed_code import executes_packed_code, packed_code
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import given_of, load
 from k8sedu.homework.assignment.notebook import SOLUTION, inside_region
@@ -21,7 +22,6 @@ from k8sedu.homework.marking.results import (
     QuestionResult,
     Result,
 )
-from k8sedu.homework.reports.packed_code import executes_packed_code, packed_code
 from k8sedu.homework.reports.signs import signs
 from k8sedu.homework.reports.similarity import REFERENCE, find_reference_copies, find_similar_pairs
 from k8sedu.homework.submissions import sources

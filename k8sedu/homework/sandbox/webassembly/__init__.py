@@ -22,6 +22,7 @@ from contextlib import suppress
 from importlib.util import find_spec
 
 from k8sedu.homework.remarks import Kind, Remark
+from k8sedu.homework.sandbox.causes import NARROW_INTEGERS
 from k8sedu.homework.sandbox.contents import SETTINGS
 from k8sedu.homework.sandbox.interface import Exit, Needs
 from k8sedu.homework.sandbox.job import Limits
@@ -73,7 +74,7 @@ class WebAssembly:
                 runtime.compile_once(folders, module)
         process = deno.start(folders, "run", limits)
         _wait_until_ready(process)
-        worker = _Worker(process, limits)
+        worker = _Worker(process, limits, uses_numpy="numpy" in needs.imports)
         worker.send(deno.request(b"[%s, %s]" % (text, json.dumps(SETTINGS).encode())))
         return worker
 
@@ -95,9 +96,12 @@ def _wait_until_ready(process: subprocess.Popen[bytes]) -> None:
 class _Worker(Piped):
     """The process of one job."""
 
-    def __init__(self, process: subprocess.Popen[bytes], limits: Limits) -> None:
+    def __init__(
+        self, process: subprocess.Popen[bytes], limits: Limits, *, uses_numpy: bool
+    ) -> None:
         super().__init__(process, limits._replace(output_bytes=limits.output_bytes + LACKS_BYTES))
         self._output_bytes = limits.output_bytes
+        self._uses_numpy = uses_numpy
 
     def finish(self) -> Exit:
         """Stop the worker if it still runs, and say what it has missed."""
@@ -110,12 +114,13 @@ class _Worker(Piped):
         kill_reason = status["killed"] or KILLED.get(code, "")
         if kill_reason == "time":
             missing_features.append("time")
+        causes = [cause for name in missing_features if (cause := _explain_missing_feature(name))]
+        if self._uses_numpy:
+            causes.append(NARROW_INTEGERS)
         status |= {
             "exit": code if code <= 0 else ABORTED,
             "killed": kill_reason,
-            "causes": [
-                cause for name in missing_features if (cause := _explain_missing_feature(name))
-            ],
+            "causes": causes,
             "errors": ERRORS,
         }
         return Exit(status, MISSING_FEATURE_LINE.sub(b"", output)[: self._output_bytes], is_cut)

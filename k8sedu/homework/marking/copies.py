@@ -1,0 +1,179 @@
+"""Flag a notebook that has the instructor's hidden text, or a copy of a public solution.
+
+Only the solutions of the course's own assignments are public. A student who matches an instructor's
+private solution has most likely found the natural answer.
+
+The comparison is stricter than that of `reports.similarity`, because a match holds a grade back. It
+ignores layout, comments and the names of variables, and nothing else.
+
+Left out: a solution that was rewritten, and results that were computed at home and typed in.
+"""
+
+import builtins
+import io
+import keyword
+import tokenize
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from difflib import SequenceMatcher
+from functools import lru_cache
+from typing import NamedTuple
+
+from k8sedu.homework.answers.packed_code import packed_code
+from k8sedu.homework.answers.unanswered import list_changed_cells
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.assignment.notebook import HIDDEN, REGIONS, SOLUTION, Cell, Notebook
+from k8sedu.homework.marking.results import Result
+from k8sedu.homework.remarks import Kind, Remark
+from k8sedu.homework.submissions.sources import list_built_in_assignments
+
+MIN_LINES = 9
+"""The number of copied lines that are evidence. It allows for one edited line in ten."""
+MIN_SHARE = 0.85
+"""The share of a solution's tokens that a copy has."""
+SHORT_RUN = 8
+"""A token counts as copied if it is in a common sequence of this length."""
+LONG_RUN = 50
+"""A common sequence of this length counts even if the rest of the answer differs."""
+MIN_RESEMBLANCE = 0.7
+"""A solution that is this similar to a public one is based on it."""
+MIN_PUBLIC_LENGTH = 100
+"""A shorter solution may resemble a public one by chance."""
+MIN_HIDDEN_LENGTH = 12
+"""Shorter lines of a hidden test, such as `)`, appear everywhere."""
+MIN_HIDDEN_LINES = 3
+"""A student's own test may equal a hidden one, but not in this many lines."""
+
+FIXED_NAMES = frozenset((*keyword.kwlist, *dir(builtins)))
+LAYOUT = frozenset(("(", ")", ",", ""))
+"""The tokens that a formatter adds and removes."""
+
+
+class Token(NamedTuple):
+    """A word or a sign of a program, in a form that renaming and formatting do not change."""
+
+    text: str
+    line: int
+
+
+def flag_copies(assignment: Assignment, submitted: Notebook, result: Result) -> Iterator[Remark]:
+    """Yield a flag if the answers may not be the student's own."""
+    if hidden_text := _find_hidden_text(assignment, submitted):
+        yield Remark(f"the notebook has {hidden_text} of the instructor's version", Kind.COPY)
+    elif questions := find_copied_questions(assignment, [code for _, code in result.code]):
+        text = f"the code for {', '.join(questions)} matches the public solutions"
+        yield Remark(text, Kind.COPY, questions)
+
+
+def _find_hidden_text(assignment: Assignment, submitted: Notebook) -> str:
+    """Name what `release` would have removed from the notebook."""
+    released_lines = _collect_lines(map(nb.visible, assignment.notebook.cells))
+    own_cells = list_changed_cells(submitted)
+    own_lines = _collect_lines(cell.source for cell in own_cells) - released_lines
+    if any(region.begin in line for region in REGIONS for line in own_lines):
+        return "the markers around the solutions or hidden tests"
+    hidden_lines = _collect_lines(
+        nb.inside_region(cell.source, HIDDEN) for cell in assignment.notebook.cells if cell.is_test
+    )
+    found = {line for line in hidden_lines & own_lines if len(line) >= MIN_HIDDEN_LENGTH}
+    in_test_cells = found & _collect_lines(cell.source for cell in own_cells if cell.is_test)
+    return "hidden tests" if in_test_cells or len(found) >= MIN_HIDDEN_LINES else ""
+
+
+def _collect_lines(sources: Iterable[str]) -> set[str]:
+    return {line.strip() for source in sources for line in source.splitlines()}
+
+
+def find_copied_questions(assignment: Assignment, sources: Sequence[str]) -> tuple[str, ...]:
+    """Return the questions whose public solutions are in this code, if together they are evidence:
+    about ten lines, or a match for each of several questions.
+    """
+    solutions = _list_public_solutions(assignment.notebook.cells)
+    if not solutions:
+        return ()
+    programs = [_read_tokens(code) for source in sources for code in (source, *packed_code(source))]
+    copied_lines = {
+        cell: max(_count_copied_lines(version, programs) for version in versions)
+        for cell, versions in solutions.items()
+    }
+    copied = tuple(dict.fromkeys(cell.question for cell, count in copied_lines.items() if count))
+    is_complete = len(copied) > 1 and set(copied) == {cell.question for cell in solutions}
+    return copied if is_complete or sum(copied_lines.values()) >= MIN_LINES else ()
+
+
+@lru_cache(maxsize=4)  # the whole class shares one assignment
+def _list_public_solutions(cells: tuple[Cell, ...]) -> dict[Cell, list[list[Token]]]:
+    """Return the versions of each solution, if the assignment is based on one of the course's own.
+    Its own version counts as public, too, because any student can create the variants.
+    """
+    answers = [cell for cell in cells if cell.is_answer]
+    for path in list_built_in_assignments().values():
+        public = {cell.grade_id: cell for cell in nb.read(path).cells if cell.is_answer}
+        if any(_is_based_on(cell, public.get(cell.grade_id)) for cell in answers):
+            return {
+                cell: [
+                    _read_tokens(_extract_solution(version))
+                    for version in (cell, public.get(cell.grade_id, cell))
+                ]
+                for cell in answers
+            }
+    return {}
+
+
+def _is_based_on(cell: Cell, public: Cell | None) -> bool:
+    if public is None or len(public.source) < MIN_PUBLIC_LENGTH:
+        return False
+    matcher = SequenceMatcher(a=cell.source.split(), b=public.source.split(), autojunk=False)
+    return matcher.ratio() >= MIN_RESEMBLANCE
+
+
+def _extract_solution(cell: Cell) -> str:
+    return nb.inside_region(cell.source, SOLUTION) if SOLUTION.begin in cell.source else cell.source
+
+
+def _count_copied_lines(solution: Sequence[Token], programs: Sequence[Sequence[Token]]) -> float:
+    """Return how many lines of a solution the programs have, unless that may be by chance."""
+    if not solution:
+        return 0
+    share = _measure_share(solution, programs, min(SHORT_RUN, len(solution)))
+    if share < MIN_SHARE:
+        share = _measure_share(solution, programs, LONG_RUN)
+    return share * len({token.line for token in solution})
+
+
+def _measure_share(
+    solution: Sequence[Token], programs: Sequence[Sequence[Token]], length: int
+) -> float:
+    """Return the share of a solution's tokens that are in a common sequence of this length."""
+    runs = {run for program in programs for run in _list_runs(program, length)}
+    covered: set[int] = set()
+    for start, run in enumerate(_list_runs(solution, length)):
+        if run in runs:
+            covered.update(range(start, start + length))
+    return len(covered) / len(solution)
+
+
+def _list_runs(tokens: Sequence[Token], length: int) -> list[tuple[str, ...]]:
+    texts = tuple(token.text for token in tokens)
+    return [texts[start : start + length] for start in range(len(texts) - length + 1)]
+
+
+def _read_tokens(code: str) -> list[Token]:
+    """Return the tokens of a piece of code, up to its first syntax error.
+
+    >>> [token.text for token in _read_tokens("  best = max(votes.count('n1'), 2)  # why")]
+    ['v', '=', 'max', 'v', '.', 'count', 'n1', '2']
+    """
+    # A solution is a part of a cell, whose indentation need not be valid on its own.
+    unindented = "\n".join(line.strip() for line in code.splitlines())
+    tokens: list[Token] = []
+    with suppress(tokenize.TokenError, SyntaxError, ValueError):
+        for token in tokenize.generate_tokens(io.StringIO(unindented).readline):
+            is_attribute = bool(tokens) and tokens[-1].text == "."
+            text = " ".join(token.string.strip("\"'").replace(r"\n", " ").split())
+            if token.type == tokenize.NAME and text not in FIXED_NAMES and not is_attribute:
+                text = "v"
+            if text not in LAYOUT and token.type not in (tokenize.COMMENT, tokenize.FSTRING_START):
+                tokens.append(Token(text, token.start[0]))
+    return tokens
