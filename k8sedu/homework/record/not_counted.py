@@ -7,9 +7,9 @@ from collections.abc import Iterator
 
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.record import attempts
-from k8sedu.homework.record.facts import Attempt, Facts
+from k8sedu.homework.record.facts import Attempt, Facts, Verdict
 from k8sedu.homework.record.rivals import list_rivals
-from k8sedu.homework.remarks import Kind, kind_of, questions_of
+from k8sedu.homework.remarks import Kind, Remark, kind_of, questions_of
 from k8sedu.language import Words
 
 EARLIER_WORK = Words(
@@ -38,10 +38,20 @@ MISSING_QUESTION = Words(
 )
 
 
-def describe_uncounted_work(facts: Facts, result: Result, attempt: Attempt | None) -> Iterator[str]:
-    """Yield a note for each file or question that has not earned its points."""
+def describe_uncounted_work(facts: Facts, result: Result, attempt: Attempt | None) -> list[Remark]:
+    """Return a note for each file or question that has not earned its points."""
+    # Only the result of a graded notebook knows the student's language.
+    earlier = (verdict.result for verdict in reversed(facts.select(Verdict, result.student)))
+    graded = next((other for other in (result, *earlier) if other.status == "graded"), result)
+    return [
+        Remark(text, Kind.NOTE) for text in _word_notes(facts, result, attempt, graded.language)
+    ]
+
+
+def _word_notes(
+    facts: Facts, result: Result, attempt: Attempt | None, language: str
+) -> Iterator[str]:
     student = result.student
-    language = result.language
     if unusable := attempts.find_unusable_resubmission(facts, student):
         words = BORROWED if attempts.is_borrowed(facts, unusable) else EARLIER_WORK
         yield words.in_(language)

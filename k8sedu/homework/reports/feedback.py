@@ -146,7 +146,9 @@ def page(
     if result.status == "graded":
         body = _render_overview(questions, question_results, lang) + sections
     else:
-        body = f"<p>{escape(WORDS[result.status].in_(lang))}</p>"
+        is_withdrawn = Kind.WITHDRAWN in map(kind_of, result.flags)
+        status = "refused" if is_withdrawn else result.status
+        body = f"<p>{escape(WORDS[status].in_(lang))}</p>"
     label = label_tag(assignment.notebook, result, refused_files)
     header = _render_header(title, assignment, result, lang)
     return (
@@ -246,7 +248,7 @@ def _render_header(title: str, assignment: Assignment, result: Result, lang: str
     general_notes = [
         note
         for note in result.notes
-        if result.status != "missing"
+        if (result.status != "missing" or kind_of(note) is Kind.NOTE)
         and not any(_is_about_question(note, question) for question in section_questions)
     ]
     notes = [*_describe_status(result, lang), *by_hand, *general_notes]

@@ -12,10 +12,11 @@ _verdicts = {}
 
 def run_in_this_process(tasks, *_):
     for task in tasks:
-        key = (task.assignment, task.student, task.content, task.fault)
+        student = "" if course.shares_verdicts else task.student
+        key = (task.assignment, student, task.content, task.fault)
         if key not in _verdicts:
             _verdicts[key] = mark_task(task)
-        result = _verdicts[key]
+        result = _verdicts[key]._replace(student=task.student)
         if task.student in course.overloaded:
             first, *others = result.questions
             fault = Remark("was not checked", Kind.NOT_CHECKED)

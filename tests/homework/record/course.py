@@ -53,6 +53,8 @@ ONLY_ODD = "def quorum(size): return (size + 1) // 2"
 LATE_RULE = "--due 2026-11-02 --zone UTC --late-per-day 10"
 overloaded = set()
 """The students whose q1 cannot be checked at the moment."""
+shares_verdicts = False
+"""True if students with the same notebook get the same verdict, without another run."""
 
 
 def call(line, code=0):

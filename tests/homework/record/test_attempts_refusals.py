@@ -209,6 +209,6 @@ def test_grading_again_finds_a_wrong_file_that_was_recorded_as_work(monkeypatch)
         earlier_release.setattr(Screen, "find_refusal", lambda *_: "")
         grade(f"first {OPTIONS}")
         grade("second")
-    assert exported()["s1"] == 0
+    assert points()["s1"] == 0
     assert "changed points: s1 (0 → 12)" in grade()
     expect_earlier_work_to_count()

@@ -67,7 +67,7 @@ def test_a_changed_answer_is_shown_beside_the_graded_one():
     ]
     assert lines[8:] == [
         "#4 why = 3 (tina: agreed): unsettled, does not count",
-        "unsettled: why was given 3 of 4 points by hand, but the answer has changed",
+        "unsettled: why was given 3 of 4 points by hand, but the answer has changed [decision]",
         "the answer behind #4:",
         *["| old"] * 20,
         "the answer to why now:",

@@ -107,7 +107,7 @@ def test_earlier_downloads_follow_corrections_and_extensions():
     """The record has their notebooks, so their folders are not needed."""
     submit("s1", ONLY_ODD, folder="second", at="2026-11-05 10:00 UTC")
     grade("second")
-    assert "look at s1: the submission in this folder does not count" in grade("first")
+    assert "note on s1: the submission in this folder does not count" in grade("first")
     shutil.rmtree("second")
     write_assignment(is_lenient=True)
     grade("first")

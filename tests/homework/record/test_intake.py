@@ -23,7 +23,7 @@ def test_without_times_the_notebook_that_is_new_counts():
     submit("s1", ONLY_ODD, at="")
     submit("s1", RIGHT, folder="second", at="")
     grade("first")
-    assert "whose order is unknown" in grade("second")
+    assert "may have been submitted later [order]" in grade("second")
     for folder in ("first", shutil.copytree("first", "copy")):
         grade(folder)
         assert points() == {"s1": 12}

@@ -62,10 +62,11 @@ def test_reviewed_marks_replace_those_of_the_autograder(grade):
         make_result(status="failed"),
         make_result(Remark("the grader stopped", Kind.NOT_CHECKED)),
         make_result("is wrong", flags=LACKS_THREADS),
+        make_result(flags=(Remark("matches the public solutions", Kind.COPY),)),
     ],
 )
 def test_a_fault_of_the_grader_gives_no_grade(grade, result):
-    """A zero would count against the student."""
+    """A zero would count against the student, and a doubt needs a person."""
     with pytest.raises(SystemExit, match="gets no grade"):
         grade(result)
 

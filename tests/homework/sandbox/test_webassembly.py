@@ -9,11 +9,14 @@ from support.central import CENTRAL_ASSIGNMENTS, list_central_cases
 from k8sedu.homework import sandbox
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import load
+from k8sedu.homework.marking.doubts import list_doubtful_flags
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.reports import trial
 from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.sandbox import Call, Cell, Job, Limits, Value, host
+from k8sedu.homework.sandbox.causes import NARROW_INTEGERS
 from k8sedu.homework.submissions.sources import find, list_built_in_assignments
+from tests.homework.conftest import from_text, hand_in
 
 pytestmark = pytest.mark.needs("webassembly")
 
@@ -99,10 +102,23 @@ def test_a_timeout_is_flagged(source: str) -> None:
 
 
 def test_numpy_and_ipython_work() -> None:
-    """The optional packages that they look for cause no note."""
+    """The optional packages that they look for cause no note, but NumPy's integers do."""
     cell = Cell("q", "import numpy as np\n%time total = np.linalg.norm([3, 4])", number=1)
     outcome = sandbox.run(Job((cell,), (Call("total"),), needs_ipython=True), limits=PATIENT)
-    assert (outcome.answers, outcome.notes) == ((Value(5),), ()), outcome.output
+    assert (outcome.answers, outcome.notes) == ((Value(5),), (NARROW_INTEGERS,)), outcome.output
+
+
+@pytest.mark.parametrize(("factor", "is_doubt"), [(2, False), (2**30, True)])
+def test_a_silent_overflow_unsettles_the_grade(factor: int, is_doubt: bool) -> None:
+    """The answer is right on Linux."""
+    answer = f"import numpy as np\ntotal = int((np.arange(5) * {factor}).sum())"
+    test = f"assert total == {10 * factor}"
+    assignment = from_text(
+        f"# Sums\n```python q1\n{answer}\n```\n```python q1-tests 1 point\n{test}\n```"
+    )
+    result = mark(assignment, hand_in(assignment, {"q1": answer}), student="ada", seed=0)
+    doubts = [f"sandbox: {NARROW_INTEGERS}"] if is_doubt else []
+    assert list(list_doubtful_flags(result)) == list(result.flags) == doubts
 
 
 def test_a_crash_is_flagged() -> None:
