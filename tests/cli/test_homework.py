@@ -70,7 +70,7 @@ def test_a_term_from_release_to_export(here: Path) -> None:
     )
     assert said.exit_code == 0, said.output
     assert "3 submissions (2 graded, 1 refused), 0 graded earlier" in said.output
-    assert "look at chen: etcd.ipynb is broken JSON" in said.output
+    assert "unsettled: chen: etcd.ipynb is broken JSON" in said.output
     assert {row["student"]: row["points"] for row in rows(here / "grades.csv")} == {
         "ada": "36.0",
         "bob": "0.0",
@@ -90,6 +90,9 @@ def test_a_term_from_release_to_export(here: Path) -> None:
     )
     assert "3 pages" in call("feedback", "grades.csv").output
     assert "39.5 of 40 points" in (here / "feedback" / "ada.html").read_text()
+    said = call("export", "canvas", "grades.csv", "--students", "class.csv")
+    assert "it leaves the grades of ada, chen as they are" in said.stderr
+    assert call("manual", "settle", "grades.csv", "--as-is").exit_code == 0
     said = call("export", "canvas", "grades.csv", "--students", "class.csv")
     assert (said.stdout, "0 points for chen: their submissions could" in said.stderr) == (
         "canvas.csv: 3 students\n",

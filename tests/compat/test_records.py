@@ -15,7 +15,7 @@ import pytest
 
 from compat.stored import Answers, name_of, stored
 from k8sedu.homework.marking.results import Result, Status
-from k8sedu.homework.record import conflicts
+from k8sedu.homework.record import conflicts, rivals
 from k8sedu.homework.record.encoding import FACT_TYPES
 from k8sedu.homework.record.facts import Decision, Facts, Matter, Withdrawal
 from k8sedu.homework.record.grades import Grade, derive_grades
@@ -108,12 +108,12 @@ def list_conflict_kinds() -> set[str]:
     accept a conflict stores that subject.
     """
     subjects = []
-    for node in ast.walk(ast.parse(inspect.getsource(conflicts))):
+    for node in ast.walk(ast.parse(inspect.getsource(conflicts) + inspect.getsource(rivals))):
         match node:
-            case ast.Call(func=ast.Name("Conflict"), args=[ast.Name("subject"), *_]):
+            case ast.Call(func=ast.Name("Conflict"), args=[_, ast.Name("subject"), *_]):
                 pass  # its assignment has the text
             case ast.Call(func=ast.Name("Conflict")):
-                subjects.append(node.args[0])
+                subjects.append(node.args[1])
             case ast.Assign(targets=[ast.Name("subject")]):
                 subjects.append(node.value)
     texts = (part.values[0] if isinstance(part, ast.JoinedStr) else part for part in subjects)

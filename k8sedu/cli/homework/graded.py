@@ -8,7 +8,7 @@ must `claim` a path before writing to it.
 import getpass
 import os
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager
 from itertools import chain, count
 from pathlib import Path
@@ -202,20 +202,28 @@ def _list_remedies(table: Path, store: Store, grades: Sequence[Grade]) -> Iterat
             yield Remedy.REPAIR.value.format(table=name)
         else:
             yield f"to run the checks, pass a folder with the notebook: k8sedu homework grade DIR -o {name}"
-    for conflict in (conflict for grade in grades for conflict in grade.conflicts):
+    conflicts = [conflict for grade in grades for conflict in grade.conflicts]
+    for conflict in conflicts:
         for remedy in conflict.remedies:
-            yield remedy.value.format(table=name, students=only_student, topic=conflict.topic)
+            if remedy is not Remedy.REJECTION:
+                yield remedy.value.format(table=name)
+    rejectable = {conflict.topic for conflict in conflicts if Remedy.REJECTION in conflict.remedies}
+    if rejectable:
+        yield f"{Remedy.REJECTION.value}: {settle} {_suggest_kind(rejectable, '--reject')}"
     topics = {topic for grade in grades for topic in grade.doubts.values()} - {Topic.DECISION}
-    if len(topics) == 1:
-        yield f"to accept the points as they are: {settle} --as-is"
-    elif topics:
-        yield (
-            f"to accept the points despite one kind of doubt ({', '.join(sorted(topics))}):"
-            f" {settle} --kind KIND --as-is"
-        )
+    if topics:
+        option = _suggest_kind(topics, "--as-is") if len(topics) > 1 else "--as-is"
+        yield f"to accept the points as they are: {settle} {option}"
     if any(grade.outdated for grade in grades):
         yield f"to keep the points that were given by hand: {settle} --keep"
         yield f"to withdraw them: {settle} --withdraw"
+
+
+def _suggest_kind(kinds: Collection[str], option: str) -> str:
+    """Return the options that settle one kind of doubt, so that no other is settled unread."""
+    if len(kinds) == 1:
+        return f"--kind {min(kinds)} {option}"
+    return f"--kind KIND {option}, where KIND is {' or '.join(sorted(kinds))}"
 
 
 def _can_grade_from_record(store: Store, grade: Grade) -> bool:

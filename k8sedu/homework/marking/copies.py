@@ -60,7 +60,7 @@ class Token(NamedTuple):
 def flag_copies(assignment: Assignment, submitted: Notebook, result: Result) -> Iterator[Remark]:
     """Yield a flag if the answers may not be the student's own."""
     if hidden_text := _find_hidden_text(assignment, submitted):
-        yield Remark(f"the notebook has {hidden_text} of the instructor's version", Kind.COPY)
+        yield Remark(f"the notebook has {hidden_text} from the instructor's version", Kind.COPY)
     elif questions := find_copied_questions(assignment, [code for _, code in result.code]):
         text = f"the code for {', '.join(questions)} matches the public solutions"
         yield Remark(text, Kind.COPY, questions)
@@ -72,7 +72,7 @@ def _find_hidden_text(assignment: Assignment, submitted: Notebook) -> str:
     own_cells = list_changed_cells(submitted)
     own_lines = _collect_lines(cell.source for cell in own_cells) - released_lines
     if any(region.begin in line for region in REGIONS for line in own_lines):
-        return "the markers around the solutions or hidden tests"
+        return "markers such as BEGIN SOLUTION"
     hidden_lines = _collect_lines(
         nb.inside_region(cell.source, HIDDEN) for cell in assignment.notebook.cells if cell.is_test
     )
@@ -92,9 +92,10 @@ def find_copied_questions(assignment: Assignment, sources: Sequence[str]) -> tup
     solutions = _list_public_solutions(assignment.notebook.cells)
     if not solutions:
         return ()
-    programs = [_read_tokens(code) for source in sources for code in (source, *packed_code(source))]
+    pieces = (code for source in sources for code in (source, *packed_code(source)))
+    program = "".join(_join_tokens(_read_tokens(code)) for code in pieces)
     copied_lines = {
-        cell: max(_count_copied_lines(version, programs) for version in versions)
+        cell: max(_count_copied_lines(version, program) for version in versions)
         for cell, versions in solutions.items()
     }
     copied = tuple(dict.fromkeys(cell.question for cell, count in copied_lines.items() if count))
@@ -132,31 +133,28 @@ def _extract_solution(cell: Cell) -> str:
     return nb.inside_region(cell.source, SOLUTION) if SOLUTION.begin in cell.source else cell.source
 
 
-def _count_copied_lines(solution: Sequence[Token], programs: Sequence[Sequence[Token]]) -> float:
-    """Return how many lines of a solution the programs have, unless that may be by chance."""
+def _count_copied_lines(solution: Sequence[Token], program: str) -> float:
+    """Return how many lines of a solution a program has, unless that may be by chance."""
     if not solution:
         return 0
-    share = _measure_share(solution, programs, min(SHORT_RUN, len(solution)))
+    share = _measure_share(solution, program, min(SHORT_RUN, len(solution)))
     if share < MIN_SHARE:
-        share = _measure_share(solution, programs, LONG_RUN)
+        share = _measure_share(solution, program, LONG_RUN)
     return share * len({token.line for token in solution})
 
 
-def _measure_share(
-    solution: Sequence[Token], programs: Sequence[Sequence[Token]], length: int
-) -> float:
+def _measure_share(solution: Sequence[Token], program: str, length: int) -> float:
     """Return the share of a solution's tokens that are in a common sequence of this length."""
-    runs = {run for program in programs for run in _list_runs(program, length)}
     covered: set[int] = set()
-    for start, run in enumerate(_list_runs(solution, length)):
-        if run in runs:
+    for start in range(len(solution) - length + 1):
+        if _join_tokens(solution[start : start + length]) in program:
             covered.update(range(start, start + length))
     return len(covered) / len(solution)
 
 
-def _list_runs(tokens: Sequence[Token], length: int) -> list[tuple[str, ...]]:
-    texts = tuple(token.text for token in tokens)
-    return [texts[start : start + length] for start in range(len(texts) - length + 1)]
+def _join_tokens(tokens: Sequence[Token]) -> str:
+    """Return one token in each line, so that a search for a text finds only whole tokens."""
+    return "\n" + "".join(f"{token.text}\n" for token in tokens)
 
 
 def _read_tokens(code: str) -> list[Token]:

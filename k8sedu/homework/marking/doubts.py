@@ -3,6 +3,7 @@
 A remark is a *doubt* unless its kind is listed as harmless, so a new remark is never overlooked.
 It stops being one when no decision on it could change the points any more.
 
+>>> from k8sedu.homework.remarks import Remark
 >>> topic_of(Remark("has the markers", Kind.COPY)), topic_of("something new")
 (<Topic.COPY: 'copy'>, <Topic.OTHER: 'other'>)
 """

@@ -29,7 +29,7 @@ from k8sedu.homework.record.upgrades import (
     predates_upgrade,
 )
 from k8sedu.homework.record.verdicts import list_verdicts
-from k8sedu.homework.remarks import Kind, kind_of
+from k8sedu.homework.remarks import Kind, kind_of, questions_of
 from k8sedu.homework.submissions.platforms import sender
 from k8sedu.homework.submissions.students import EVERYONE
 from k8sedu.text.spelling import fold_word
@@ -83,7 +83,8 @@ def _weigh_remarks(facts: Facts, result: Result, attempt: Attempt | None) -> Ite
     elif result.status == "graded":
         for flag in list_doubtful_flags(result):
             remedies = _FLAG_REMEDIES.get(topic_of(flag), (Remedy.OVERRIDE,))
-            yield Conflict(topic_of(flag), f"flag {flag}", flag, remedies)
+            subject = f"flag {kind_of(flag)} {' '.join(questions_of(flag))}"
+            yield Conflict(topic_of(flag), subject, flag, remedies)
     elif result.status == "refused":
         reason = next(iter(result.notes), attempt.problem)
         if kind_of(attempt.fault) is not Kind.UNKNOWN_SENDER:
@@ -316,7 +317,7 @@ def _find_unknown_time(facts: Facts, student: str, attempt: Attempt) -> Iterator
         is_listed = any(row.submitted for row in _choose_work_rows(facts, student))
         if not (is_canvas or is_listed) and find_recording_time(facts, attempt) > due:
             reason = "the submission time is unknown, so nothing is deducted for late work"
-            yield Conflict(Topic.TIME, "no time", reason, (Remedy.DATES, Remedy.TIME))
+            yield Conflict(Topic.TIME, "untimed", reason, (Remedy.DATES, Remedy.TIME))
 
 
 def _compare_groups(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:

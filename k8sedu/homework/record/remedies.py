@@ -34,10 +34,7 @@ class Remedy(Enum):
         " QUESTION POINTS --why REASON"
     )
     WITHDRAWAL = "to leave out a submission: k8sedu homework manual withdraw {table} NUMBER"
-    REJECTION = (
-        "to leave out the notebook that counts now: k8sedu homework manual settle {table}{students}"
-        " --kind {topic} --reject"
-    )
+    REJECTION = "to leave out the notebook that counts now"
     RENAMING = "to give a file to its student: rename it to the student's id, and grade its folder"
     REPAIR = "to grade a repaired or newer file instead: k8sedu homework grade DIR -o {table}"
 

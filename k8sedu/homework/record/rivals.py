@@ -158,7 +158,7 @@ def _find_lost_points(facts: Facts, student: str, attempt: Attempt) -> Iterator[
         reason = "the latest notebook earns nothing from the checks, and an earlier one is ungraded"
     else:
         return
-    yield Conflict(Topic.RESUBMISSION, "no points", reason, (Remedy.REJECTION,))
+    yield Conflict(Topic.RESUBMISSION, "zero", reason, (Remedy.REJECTION,))
 
 
 def find_rival_to_grade(facts: Facts, student: str) -> Attempt | None:

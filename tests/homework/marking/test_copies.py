@@ -64,6 +64,7 @@ def read_solutions(assignment):
 
 @pytest.mark.parametrize("name", list_built_in_assignments())
 def test_the_solutions_are_found_and_the_handout_is_not(name):
+    """This holds for every assignment, also after a formatter has rewritten the code."""
     assignment = load(find(name))
     solutions = read_solutions(assignment)
     reformatted = [ast.unparse(ast.parse(code)) for code in solutions.values()]
@@ -84,11 +85,13 @@ def test_the_solutions_are_found_and_the_handout_is_not(name):
     ],
 )
 def test_one_solution_of_about_ten_lines_is_evidence(disguise):
+    """New names, comments, an added line and an encoding do not hide it."""
     etcd = load(find("etcd"))
     assert find_copied_questions(etcd, [disguise(read_solutions(etcd)["q1"])]) == ("q1",)
 
 
 def test_an_independent_answer_and_a_short_one_are_not():
+    """A short answer is no evidence even if it is the whole assignment."""
     etcd = load(find("etcd"))
     solutions = read_solutions(etcd)
     assert not find_copied_questions(etcd, [OWN_NUMBERS, solutions["q4a"], solutions["q5"]])
@@ -96,6 +99,7 @@ def test_an_independent_answer_and_a_short_one_are_not():
 
 
 def test_short_answers_are_evidence_if_every_question_matches():
+    """Two of the same three answers are not."""
     part = part_of(load(find("etcd")), ["q4a", "q4b", "q5"])
     solutions = list(read_solutions(part).values())
     assert find_copied_questions(part, solutions) == ("q4a", "q4b", "q5")
@@ -103,6 +107,7 @@ def test_short_answers_are_evidence_if_every_question_matches():
 
 
 def test_a_variant_has_two_public_solutions():
+    """A student can copy the original, or create the variant. Its file name does not matter."""
     text = nb.to_text(make_variant("raft", seed="fall").data)
     variant = assemble(nb.parse(text.encode(), name="renamed.ipynb"))
     for source in (variant, load(find("raft"))):
@@ -110,6 +115,7 @@ def test_a_variant_has_two_public_solutions():
 
 
 def test_an_instructors_own_solution_is_not_public():
+    """A student who matches it has found the natural answer."""
     own = from_text(SUMS.replace("    return x + 1", "    x += 1 / 16\n" * 16 + "    return x"))
     assert not find_copied_questions(own, list(read_solutions(own).values()))
 
@@ -117,7 +123,7 @@ def test_an_instructors_own_solution_is_not_public():
 @pytest.mark.parametrize(
     ("answers", "found"),
     [
-        ({"q1": "def add(x):\n    ### BEGIN SOLUTION\n    return x + 1"}, "the markers"),
+        ({"q1": "def add(x):\n    ### BEGIN SOLUTION\n    return x + 1"}, "markers"),
         ({"q1-tests": "assert add(1) == 2\nassert add(41) == 42"}, "hidden tests"),
         ({"q1": f"def add(x):\n    return x + 1\n{HIDDEN}"}, "hidden tests"),
         ({"q1": "def add(x):\n    return x + 1\nassert add(-1) == 0"}, None),
@@ -125,12 +131,14 @@ def test_an_instructors_own_solution_is_not_public():
     ],
 )
 def test_the_instructors_hidden_text_is_flagged(answers, found):
+    """One line of a student's own test may equal a hidden one."""
     sums = from_text(SUMS)
     flags = list(flag_copies(sums, hand_in(sums, answers), Result("ada", "own", "", "graded")))
     assert [(flag.kind, found in flag) for flag in flags] == ([(Kind.COPY, True)] if found else [])
 
 
 def test_a_check_that_was_hidden_after_the_release_is_not_flagged():
+    """The whole class has that check."""
     released = from_text(re.sub(r"### .* HIDDEN TESTS\n", "", SUMS))
     result = Result("ada", "own", "", "graded")
     assert not list(flag_copies(from_text(SUMS), hand_in(released, {}), result))

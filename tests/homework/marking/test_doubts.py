@@ -28,11 +28,13 @@ def is_doubt(flag, *questions):
 
 @pytest.mark.parametrize("kind", Kind)
 def test_every_kind_is_a_doubt_unless_it_is_listed(kind):
+    """No flag matters once a person has set the points of every question."""
     assert is_doubt(Remark("a remark", kind), RIGHT, WRONG) is (kind not in HARMLESS)
     assert not is_doubt(Remark("a remark", kind), DECIDED)
 
 
 def test_the_sandbox_matters_only_if_an_answer_fails():
+    """It cannot be the reason why a question was left unanswered."""
     flag = Remark("no network", Kind.DIFFERS_AT_HOME)
     assert is_doubt(flag, RIGHT, WRONG)
     assert not is_doubt(flag, RIGHT, EMPTY, DECIDED)
@@ -42,9 +44,11 @@ def test_the_sandbox_matters_only_if_an_answer_fails():
     ("name", "expected"), [("right", False), ("empty", True), ("decided", False)]
 )
 def test_a_flag_on_one_question_depends_only_on_that_question(name, expected):
+    """The record stores which question that is."""
     flag = Remark("added later", Kind.MISSING_QUESTION, [name])
     assert is_doubt(flag, RIGHT, WRONG, EMPTY, DECIDED) is expected
 
 
 def test_a_harmless_remark_of_an_earlier_release_stays_harmless():
+    """An upgraded class keeps the remarks on its downloads, which have no kinds."""
     assert not is_doubt(Remark("2 attempts were submitted; the latest counts"), WRONG)

@@ -88,5 +88,5 @@ def test_students_keep_the_parameters_that_they_were_given(*, graded: bool) -> N
     assert marks("q2") == ["0.0", "2.0", "2.0", "2.0"]
     names = "ada, bo, chen and 1 more" if graded else "bo, chen, dara"
     assert f"the parameters in the notebooks of {names} count" in told
-    is_told = "look at ada: the locked cell with the parameters is not the one" in told
+    is_told = "unsettled: ada: the locked cell with the parameters is not the one" in told
     assert is_told != graded

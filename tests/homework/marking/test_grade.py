@@ -23,6 +23,7 @@ from k8sedu.homework.marking.late import LateError, LatePolicy, read_date
 from k8sedu.homework.marking.marking import Settings, mark_task
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.record.table import format_table
+from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.submissions.roster import RosterError, Student, read_roster, submissions
 
 SECRET = b"a secret for the tests"
@@ -227,7 +228,7 @@ def test_a_notebook_of_somebody_else_is_told(etcd_class: Any, folder: Path) -> N
     (folder / "bob").mkdir()
     shutil.copy(folder / "ada" / "etcd.ipynb", folder / "bob" / "etcd.ipynb")
     ada, bob = graded(etcd_class, folder).results
-    assert (ada.points, ada.flags) == (36, ())
+    assert (ada.points, list(map(kind_of, ada.flags))) == (36, [Kind.COPY])
     assert bob.points == 36
     assert "made for 'ada' and submitted by 'bob'" in bob.flags[0]
 

@@ -100,8 +100,10 @@ def test_a_student_has_times_of_their_own(folder: Path) -> None:
     assert points()["bob"] == 18
     (folder / "in" / "bob" / "etcd" / "late.txt").write_text("as `collect` notes it")
     (folder / "in" / "bob" / "etcd" / "timestamp.txt").unlink()
-    assert "look at bob: Canvas marks it as late" in grade("--due", "2026-12-02")
-    assert "look at bob" not in grade("--handed-in", "Bob", "2026-12-03 18:00")
+    assert "unsettled: bob: the platform marks the submission as late" in grade(
+        "--due", "2026-12-02"
+    )
+    assert "as late" not in grade("--handed-in", "Bob", "2026-12-03 18:00")
     assert points()["bob"] == 18
 
 

@@ -19,6 +19,7 @@ from k8sedu.homework.marking.groups import one_per_group, read_groups
 from k8sedu.homework.marking.marking import Settings
 from k8sedu.homework.marking.results import Result, as_json, from_json
 from k8sedu.homework.record.store import Store
+from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.reports import manual, similarity
 from k8sedu.homework.reports.collect import collect
 from k8sedu.homework.reports.manual_import import import_manual_points
@@ -112,10 +113,10 @@ def test_one_hands_in_and_all_have_the_marks(etcd_class: Any, tmp_path: Path, na
     )
     settings = Settings(SECRET, unsandboxed=not has_sandbox())
     results = grade.grade(etcd_class.assignment, submissions, store, settings, workers=1).results
-    assert [(one.student, one.points, one.flags) for one in results] == [
-        ("ada", 34, ()),
-        ("bob", 34, ()),
-        ("eve", 0, ()),
+    assert [(one.student, one.points, list(map(kind_of, one.flags))) for one in results] == [
+        ("ada", 34, [Kind.COPY]),
+        ("bob", 34, [Kind.COPY]),
+        ("eve", 0, []),
     ]
     assert results[0].graded == results[1].graded
     assert from_json(json.loads(json.dumps(as_json(results[0]))), "x") == results[0]

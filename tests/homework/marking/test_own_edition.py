@@ -2,6 +2,7 @@
 
 import csv
 import json
+import re
 import zipfile
 from pathlib import Path
 
@@ -42,7 +43,10 @@ def submit(student: str, edition: Path, *, claims: Path | None = None, **answers
     """Submit the reference answers of an edition, with metadata that may claim another one."""
     assignment = load(edition)
     number = seed(SECRET, assignment.name, student)
-    notebook = hand_in(assignment, reference(assignment) | answers, student=student, seed=number)
+    unmarked = {
+        name: re.sub(".*### .*\n?", "", text) for name, text in reference(assignment).items()
+    }
+    notebook = hand_in(assignment, unmarked | answers, student=student, seed=number)
     named = load(claims or edition).edition
     path = Path("in", student, "mini.ipynb")
     path.parent.mkdir(parents=True, exist_ok=True)
@@ -84,7 +88,7 @@ def test_each_notebook_is_graded_by_its_edition(options: tuple[str, ...]) -> Non
     assert marks() == ["6.0"] * 3
     assert list(map(float, marks("max"))) == [6, 6, 10]
     assert marks("q3")[:2] == marks("notes")[:2] == ["", ""]
-    assert f"look at chen: graded by edition {load(NEW).edition}, which has other" in output
+    assert f"unsettled: chen: graded by edition {load(NEW).edition}, which has other" in output
     assert "3 graded earlier" in grade()
     assert "changed points" not in grade("--regrade") + grade("--question", "q3")
 
@@ -92,6 +96,7 @@ def test_each_notebook_is_graded_by_its_edition(options: tuple[str, ...]) -> Non
 def test_later_commands_use_each_students_edition() -> None:
     """They need only the results, and do not mistake the other edition for unfinished grading."""
     grade()
+    call("manual settle mini.csv --kind edition --as-is")
     NEW.write_bytes(OLD.read_bytes())
     for command in ("feedback", "similarity", "manual out"):
         assert "unfinished" not in call(f"{command} mini.csv")
@@ -166,17 +171,16 @@ def test_a_late_student_gets_the_edition_of_the_class() -> None:
         assert editions == [load(edition).edition] * 2
 
 
-def test_the_autograder_knows_the_editions(capsys: pytest.CaptureFixture[str]) -> None:
-    """An archive that is exported after an upgrade still grades the notebooks of the class."""
+def test_the_autograder_knows_the_editions() -> None:
+    """An archive gives no grade for other checks than its own, which a student may choose."""
     call("export gradescope-autograder mini")
     with zipfile.ZipFile("autograder.zip") as archive:
         private = [name for name in archive.namelist() if name.startswith("homework/")]
         archive.extractall("source", private)
     Path("in/ada").rename("submission")
-    autograder.run(".", unsandboxed=not has_sandbox())
-    result = json.loads(Path("results/results.json").read_text(encoding="utf-8"))
-    assert (result["score"], result["extra_data"]["edition"]) == (10, load(OLD).edition)
-    assert "make sure that you handed it out" in capsys.readouterr().out
+    with pytest.raises(SystemExit, match=f"graded by edition {load(OLD).edition}, which has other"):
+        autograder.run(".", unsandboxed=not has_sandbox())
+    assert not Path("results/results.json").exists()
 
 
 @pytest.mark.parametrize("name", sorted(sources.list_built_in_assignments()))

@@ -52,6 +52,7 @@ def replace_assignment(text):
 
 
 def test_a_classmates_notebook_counts_only_after_a_decision():
+    """The doubt disappears while the two are in one group."""
     submit("s1")
     submit("s2", owner="s1")
     assert "submitted by 's2'; it was graded with s1's parameters [owner]" in grade(
@@ -66,6 +67,7 @@ def test_a_classmates_notebook_counts_only_after_a_decision():
 
 
 def test_the_notebook_of_a_student_outside_the_class_is_a_doubt():
+    """The other notebooks show that the class list has the ids of the release."""
     submit("s1")
     submit("s2", owner="dropped")
     grade(f"first {CLASS}")
@@ -73,9 +75,10 @@ def test_the_notebook_of_a_student_outside_the_class_is_a_doubt():
 
 
 def test_one_command_settles_one_kind_of_doubt():
+    """The other kinds stay, and grading again keeps the decision."""
     submit("s1", f"### BEGIN SOLUTION\n{RIGHT}\n### END SOLUTION")
     submit_wrong("s2", "cut off", folder="first")
-    assert "despite one kind of doubt (copy, file): k8sedu" in grade(f"first {CLASS}")
+    assert "--kind KIND --as-is, where KIND is copy or file" in grade(f"first {CLASS}")
     assert exported() == {}
     assert "nothing was settled" in settle("--kind order --as-is")
     assert "unknown kind 'files', expected one of owner" in settle("--kind files --as-is", 2)
@@ -88,6 +91,7 @@ def test_one_command_settles_one_kind_of_doubt():
 
 
 def test_an_accepted_doubt_returns_with_another_notebook():
+    """A decision covers only what the grader has seen."""
     submit("s1", f"### BEGIN SOLUTION\n{ONLY_ODD}")
     grade("first")
     settle("--as-is")
@@ -107,6 +111,7 @@ def test_an_accepted_doubt_returns_with_another_notebook():
 )
 @pytest.mark.parametrize("has_metadata", [True, False])
 def test_a_question_that_was_added_later_needs_a_decision(text, question, has_metadata):
+    """Points for everyone are such a decision."""
     submit("s1")
     if not has_metadata:
         path = Path("first/s1/quorum/quorum.ipynb")
@@ -120,6 +125,7 @@ def test_a_question_that_was_added_later_needs_a_decision(text, question, has_me
 
 
 def test_a_corrected_text_or_test_is_no_doubt():
+    """The student was asked the same question."""
     submit("s1", ONLY_ODD)
     replace_assignment(course.TEXT.replace("1. Quorum", "1. A quorum").replace("== 3", "== 2 + 1"))
     grade("first")
@@ -127,6 +133,7 @@ def test_a_corrected_text_or_test_is_no_doubt():
 
 
 def test_a_file_without_a_student_holds_back_the_students_without_a_file():
+    """Renaming the file settles the grade."""
     submit("s1")
     Path("first/homework.ipynb").write_bytes(students_notebook("everyone", RIGHT, ""))
     assert "s2: nothing was submitted, but the file of 'homework' matches" in grade(
@@ -139,6 +146,7 @@ def test_a_file_without_a_student_holds_back_the_students_without_a_file():
 
 
 def test_what_collect_notices_reaches_the_grade():
+    """The remark ends when a grader replaces the notebook."""
     Path("download/s1").mkdir(parents=True)
     Path("download/s1/quorum.ipynb").write_bytes(students_notebook("s1", ONLY_ODD, ""))
     Path("download/s1/final.ipynb").write_bytes(students_notebook("s1", RIGHT, ""))
@@ -152,6 +160,7 @@ def test_what_collect_notices_reaches_the_grade():
 
 
 def test_an_unknown_time_is_a_doubt_only_if_it_may_cost_points():
+    """A deadline without a penalty changes no grade."""
     submit("s1", at="")
     grade("first --due 2026-11-02 --zone UTC")
     assert exported() == {"s1": 12}

@@ -30,6 +30,7 @@ def read_notes(student):
 
 
 def test_the_sentences_in_both_languages():
+    """One student has a withdrawn, a replaced, a counted and a borrowed notebook."""
     flags = (
         Remark("two notebooks", Kind.UNUSED_FILE),
         Remark("new", Kind.MISSING_QUESTION, ["q2"]),
@@ -59,6 +60,7 @@ def test_the_sentences_in_both_languages():
 
 
 def test_a_rejected_notebook_is_named_even_if_no_other_counts():
+    """The page must not claim that nothing was submitted."""
     submit("s1")
     submit("s2", RIGHT, owner="s1")
     grade("first --students class.csv")
@@ -70,6 +72,7 @@ def test_a_rejected_notebook_is_named_even_if_no_other_counts():
 
 
 def test_before_the_deadline_no_doubt_reveals_a_hidden_check():
+    """This doubt exists only because a hidden check fails."""
     facts = make_new_class()
     add_graded(facts, flags=(Remark("no network", Kind.DIFFERS_AT_HOME),))
     result = result_of(facts)

@@ -44,6 +44,7 @@ def settle(words):
 
 @pytest.mark.parametrize("order", list(permutations(["monday", "tuesday", "friday"])), ids="-".join)
 def test_canvas_attachment_numbers_settle_the_order(order):
+    """The numbers are compared as numbers, and survive `collect`."""
     upload_to_canvas("monday", 998, ONLY_ODD)
     upload_to_canvas("tuesday", 999, ONLY_ODD + " ")
     upload_to_canvas("friday", 1000, RIGHT)
@@ -55,6 +56,7 @@ def test_canvas_attachment_numbers_settle_the_order(order):
 
 @pytest.mark.parametrize(("option", "expected"), [("--as-is", 2), ("--reject", 12)])
 def test_downloads_of_unknown_order_wait_for_a_decision(option, expected):
+    """One command chooses either download for the whole class."""
     for student in course.STUDENTS:
         submit(student, RIGHT, at="")
         submit(student, ONLY_ODD, folder="second", at="")
@@ -68,6 +70,7 @@ def test_downloads_of_unknown_order_wait_for_a_decision(option, expected):
 
 
 def test_an_unknown_order_does_not_matter_if_the_points_are_equal():
+    """No decision could change the grade."""
     submit("s1", RIGHT, at="")
     submit("s1", RIGHT, folder="second", at="", helper="import math")
     grade("first")
@@ -78,6 +81,7 @@ def test_an_unknown_order_does_not_matter_if_the_points_are_equal():
 @pytest.mark.parametrize("order", ["first second", "second first", "both"])
 @pytest.mark.parametrize(("option", "expected"), [("--as-is", 0), ("--reject", 12)])
 def test_a_resubmission_without_points_waits_for_a_decision(order, option, expected):
+    """The earlier notebook is graded even if it arrives together with the later one, or after it."""
     first, second = ("both", "both") if order == "both" else ("first", "second")
     name_attempt(first, "s1", "2026-11-01 10:00").write_bytes(students_notebook("s1", RIGHT, ""))
     write_worthless_notebook(name_attempt(second, "s1", "2026-11-01 11:00"))
@@ -91,6 +95,7 @@ def test_a_resubmission_without_points_waits_for_a_decision(order, option, expec
 
 
 def test_a_resubmission_without_points_is_final_if_no_earlier_one_had_any():
+    """Both are graded to find that out."""
     write_worthless_notebook(name_attempt("both", "s1", "2026-11-01 11:00"))
     earlier = name_attempt("both", "s1", "2026-11-01 10:00")
     write_worthless_notebook(earlier)
@@ -100,6 +105,7 @@ def test_a_resubmission_without_points_is_final_if_no_earlier_one_had_any():
 
 
 def test_a_classmates_notebook_never_replaces_a_students_own():
+    """The grade waits for a decision all the same."""
     submit("s1", RIGHT)
     submit("s2", ONLY_ODD)
     submit("s1", ONLY_ODD, folder="second", at="2026-11-01 11:00 UTC", owner="s2")
@@ -112,6 +118,7 @@ def test_a_classmates_notebook_never_replaces_a_students_own():
 
 
 def test_a_stored_grade_of_an_earlier_release_keeps_its_points_and_status():
+    """Without a release in the record, neither attachment numbers nor new doubts apply."""
     upload_to_canvas("tuesday", 999, RIGHT)
     upload_to_canvas("monday", 998, ONLY_ODD)
     submit("s2", RIGHT, at="")
