@@ -81,7 +81,7 @@ def test_an_unknown_order_does_not_matter_if_the_points_are_equal():
 @pytest.mark.parametrize("order", ["first second", "second first", "both"])
 @pytest.mark.parametrize(("option", "expected"), [("--as-is", 0), ("--reject", 12)])
 def test_a_resubmission_without_points_waits_for_a_decision(order, option, expected):
-    """The earlier notebook is graded even if it arrives together with the later one, or after it."""
+    """The earlier notebook is graded even if it arrives with the later one, or after it."""
     first, second = ("both", "both") if order == "both" else ("first", "second")
     name_attempt(first, "s1", "2026-11-01 10:00").write_bytes(students_notebook("s1", RIGHT, ""))
     write_worthless_notebook(name_attempt(second, "s1", "2026-11-01 11:00"))
