@@ -25,8 +25,8 @@ WITHDRAWN = Words(
     "批改人已决定不计入文件 {}",
 )
 REPLACED = Words(
-    "only one notebook counts, so the answers in the other submissions were not counted",
-    "成绩只依据一份笔记本，其他几次提交中的答案未计入",
+    "this result is for {}; the answers in the other submissions were not counted",
+    "这份成绩依据的是 {}；其他几次提交中的答案未计入",
 )
 UNUSED_FILE = Words(
     "some files of this submission were not used; this result is for {}",
@@ -64,7 +64,7 @@ def _word_notes(
     if attempt is None or result.status != "graded":
         return
     if list_rivals(facts, student, attempt):
-        yield REPLACED.in_(language)
+        yield REPLACED.in_(language).format(_name_file(attempt))
     for flag in result.flags:
         if kind_of(flag) is Kind.UNUSED_FILE:
             yield UNUSED_FILE.in_(language).format(attempt.file)

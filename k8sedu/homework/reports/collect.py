@@ -88,7 +88,8 @@ class Collected(NamedTuple):
             if submission.fault and kind_of(submission.fault) is not Kind.NOT_SUBMITTED:
                 sentences = (submission.fault, *sentences)
             for sentence in sentences:
-                yield f"look at {label_student(submission.student, students)}: {sentence}"
+                prefix = "note on" if kind_of(sentence) is Kind.NOTE else "look at"
+                yield f"{prefix} {label_student(submission.student, students)}: {sentence}"
 
 
 def collect(

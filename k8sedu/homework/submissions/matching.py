@@ -209,9 +209,5 @@ def _is_named(owner: Owner) -> bool:
 def _note_other_owner(student: str, owner: Owner) -> tuple[str, ...]:
     if not _is_named(owner) or owner.student == student:
         return ()
-    name = owner.student[:60]
-    note = (
-        f"the notebook was made for {name!r} and submitted by {student!r}; it was graded with"
-        f" {name}'s parameters"
-    )
+    note = f"the notebook was made for {owner.student[:60]!r} and submitted by {student!r}"
     return (Remark(note, Kind.OTHER_OWNER),)

@@ -55,9 +55,7 @@ def test_a_classmates_notebook_counts_only_after_a_decision():
     """The doubt disappears while the two are in one group."""
     submit("s1")
     submit("s2", owner="s1")
-    assert "submitted by 's2'; it was graded with s1's parameters [owner]" in grade(
-        f"first {CLASS}"
-    )
+    assert "made for 's1' and submitted by 's2' [owner]" in grade(f"first {CLASS}")
     assert exported() == {"s1": 12}
     grade(write_groups(red="s1 s2"))
     assert exported() == {"s1": 12, "s2": 12}

@@ -48,12 +48,12 @@ def test_the_sentences_in_both_languages():
     assert notes == [
         "the last notebook submitted was made for another student, so this result is for an earlier one",
         "a grader has decided that the file quorum.ipynb (2026-11-03 12:00) does not count",
-        "only one notebook counts, so the answers in the other submissions were not counted",
+        "this result is for quorum.ipynb (2026-11-02 12:00); the answers in the other submissions were not counted",
         "some files of this submission were not used; this result is for quorum.ipynb",
         "the submitted notebook lacks cells for q2, which may have been added after its release",
         "最后提交的笔记本是发给其他同学的，因此这份成绩依据的是之前提交的笔记本",
         "批改人已决定不计入文件 quorum.ipynb (2026-11-03 12:00)",
-        "成绩只依据一份笔记本，其他几次提交中的答案未计入",
+        "这份成绩依据的是 quorum.ipynb (2026-11-02 12:00)；其他几次提交中的答案未计入",
         "这次提交中有些文件未被使用；这份成绩依据的是 quorum.ipynb",
         "提交的笔记本里缺少 q2 的单元，这些单元可能是作业发布后才添加的",
     ]
