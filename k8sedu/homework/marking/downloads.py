@@ -37,7 +37,7 @@ def task_of(assignment: Assignment, submission: Submission, settings: Settings) 
     file = "notebook"
     remarks = submission.remarks
     if submission.path is not None:
-        file = submission.path.name
+        file = submission.uploaded or submission.path.name
         try:
             content = companion_files.read(
                 submission.path, others=_list_added_files(assignment, submission)

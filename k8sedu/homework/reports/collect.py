@@ -25,7 +25,7 @@ from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.remarks import Kind, as_remark, kind_of
 from k8sedu.homework.submissions import notes
 from k8sedu.homework.submissions.archives import unpack, unpack_inner
-from k8sedu.homework.submissions.folder_entries import LATE_NOTE
+from k8sedu.homework.submissions.folder_entries import LATE_NOTE, is_auxiliary
 from k8sedu.homework.submissions.notes import Notes
 from k8sedu.homework.submissions.origins import name_team
 from k8sedu.homework.submissions.owners import read_owner
@@ -210,7 +210,14 @@ def _build_notes(
             origins[place_name(submission.student)] = submission.sent_by
         if submission.group and submission.group not in groups.values():
             all_groups[submission.sent_by.group or name_team(submission.group)] = submission.group
-    return Notes(platform_names, all_groups, str(zone or ""), origins, remarks=remarks)
+    uploads = {
+        place_name(submission.student): submission.uploaded
+        for submission in submissions
+        if submission.path
+    }
+    return Notes(
+        platform_names, all_groups, str(zone or ""), origins, remarks=remarks, uploads=uploads
+    )
 
 
 def _restore_platform_name(submission: Submission) -> str:
@@ -250,7 +257,7 @@ def _unpack_download(download: Path, scratch_folder: Path) -> Path:
 
 
 def _list_visible_files(folder: Path) -> list[Path]:
-    return [path for path in folder.iterdir() if not path.name.startswith((".", "_"))]
+    return [path for path in folder.iterdir() if not is_auxiliary(path)]
 
 
 def _holds_a_class(folder: Path) -> bool:

@@ -21,6 +21,7 @@ from pathlib import Path, PurePosixPath
 from unicodedata import normalize
 
 from k8sedu.errors import K8sEduError
+from k8sedu.homework.submissions.platforms import is_hidden
 from k8sedu.homework.tables.named_encoding import NAMED_PAGE
 from k8sedu.language import plural
 from k8sedu.text.decoding import CODE_PAGES, encoding_of, is_utf8
@@ -96,7 +97,7 @@ def _extract_files(archive: Path, folder: Path, max_bytes: int) -> None:
     try:
         for name, content in read_files(archive, max_bytes):
             parts = [part for part in PurePosixPath(name).parts if part not in ("/", "..", ".")]
-            if parts and "__MACOSX" not in parts and not parts[-1].startswith("."):
+            if parts and "__MACOSX" not in parts and not is_hidden(parts[-1]):
                 path = _find_unused_path(folder.joinpath(*map(_shorten_name, parts)))
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_bytes(content)

@@ -19,7 +19,7 @@ from k8sedu.homework.remarks import Remark
 from k8sedu.homework.submissions import notes
 from k8sedu.homework.submissions.origins import Origin
 from k8sedu.homework.submissions.owners import Owner, read_owner
-from k8sedu.homework.submissions.platforms import METADATA, Sender, gradescope, sender
+from k8sedu.homework.submissions.platforms import METADATA, Sender, gradescope, is_hidden, sender
 from k8sedu.homework.submissions.students import (
     RosterError,
 )
@@ -70,6 +70,8 @@ class Entry(NamedTuple):
     """The actual sender, if `collect` has copied a group's notebook into this folder."""
     remarks: Mapping[str, tuple[Remark, ...]] = {}
     """The digest of a notebook → what `collect` has noticed about it."""
+    uploaded: str = ""
+    """The student's own name for the notebook, if `collect` has renamed it."""
 
 
 def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
@@ -88,9 +90,7 @@ def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
     download_notes = notes.read(folder)
     all_entries = []
     for path in sorted(folder.iterdir()):
-        # Canvas removes everything from a name without Latin letters, so it may start with "_".
-        is_sent = not path.name.startswith("_") or bool(sender(strip_extension(path)).platform)
-        if is_sent and not path.name.startswith("."):
+        if not is_auxiliary(path):
             senders = gradescope_senders.get(path.name) or (
                 sender(normalize("NFC", strip_extension(path))),
             )
@@ -103,6 +103,7 @@ def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
                     sent=platform_name,
                     origin=download_notes.origins.get(path.name),
                     remarks=download_notes.remarks.get(path.name, {}),
+                    uploaded=download_notes.uploads.get(path.name, ""),
                 )
                 for submitter in senders
                 for entry in read_entry(path, submitter, zone)
@@ -112,6 +113,21 @@ def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
         for path in sorted((folder / notes.SUPERSEDED).glob(f"*/{notes.FILE}")):
             all_entries += entries(path.parent, zone=zone)
     return _drop_receipts(all_entries)
+
+
+def is_auxiliary(path: Path) -> bool:
+    """Return True for a hidden file, or one of our own."""
+    # Canvas removes everything from a name without Latin letters, so it may start with "_".
+    if path.name.startswith("_"):
+        return not sender(strip_extension(path)).platform
+    return is_hidden(path.name, is_folder=path.is_dir())
+
+
+def name_upload(entry: Entry, path: Path) -> str:
+    """Return the name that the student gave to a notebook, without what the platform has added."""
+    if path == entry.source and entry.sender.file:
+        return f"{entry.sender.file}{path.name.removeprefix(strip_extension(path))}"
+    return entry.uploaded or path.name
 
 
 def _separate_changed_copies(all_entries: Sequence[Entry]) -> list[Entry]:

@@ -138,7 +138,7 @@ class SenderMatcher:
         is_named = (
             sender.platform == "Canvas"
             and sender.called != sender.names[0]
-            and bool(submitter.name)
+            and bool(fold_word(submitter.name))
         )
         if not is_named or self.groups or submitter in self.people.all_called(sender.called):
             return ()

@@ -39,6 +39,8 @@ class Notes(NamedTuple):
     """When `collect` ran, if a person passed the groups to it."""
     remarks: Mapping[str, Mapping[str, tuple[Remark, ...]]] = {}
     """Student → the digest of a notebook → the flags that only the download itself shows."""
+    uploads: Mapping[str, str] = {}
+    """Student → their own name for the notebook, which `collect` has renamed."""
 
 
 def read(folder: Path) -> Notes:
@@ -68,7 +70,10 @@ def _parse_notes(data: Mapping[str, Any]) -> Notes:
         for student, digest, flags in data.get("remarks", ())
     }
     grouped_at = data.get("grouped_at", "")
-    return Notes(dict(data["sent"]), groups, str(data["zone"]), origins, grouped_at, remarks)
+    uploads = dict(data.get("uploads", {}))
+    return Notes(
+        dict(data["sent"]), groups, str(data["zone"]), origins, grouped_at, remarks, uploads
+    )
 
 
 def write(folder: Path, notes: Notes) -> None:

@@ -36,7 +36,7 @@ _CANVAS = re.compile(
     r"(?:(?!anon_|LATE_anon_)(?P<name>.*?)_)?(?P<late>LATE_)?(?P<user>\d+|anon_[^_]+)_(?:(?P<attachment>\d+)_(?P<file>.+)|(?P<page>text|link))"
 )
 _MOODLE = re.compile(
-    r"(?P<name>.+?)(?:_(?P<user>\d+))?_assignsubmission_(?:file|onlinetext)(?:_(?P<file>.*))?"
+    r"(?P<name>.*?)(?:_(?P<user>\d+))?_assignsubmission_(?:file|onlinetext)(?:_(?P<file>.*))?"
 )
 _BLACKBOARD = re.compile(r"(?P<name>.+)_attempt_(?P<when>\d{4}(?:-\d\d){5})(?:_(?P<file>.+))?")
 _BRIGHTSPACE = re.compile(
@@ -100,6 +100,17 @@ def sender(name: str) -> Sender:
         names = tuple(filter(None, (f"Canvas {match['user']}", match["name"])))
         return Sender(names, "Canvas", match["file"] or match["page"], is_late=bool(match["late"]))
     return Sender((name,))
+
+
+def is_hidden(name: str, *, is_folder: bool = False) -> bool:
+    """Return True if a name begins with a dot that is not a part of a student's name in Moodle,
+    where it often stands for a missing first name.
+
+    >>> [is_hidden(f"{name}_7_assignsubmission_file_raft.ipynb") for name in (". Li", "._Ada")]
+    [False, True]
+    """
+    has_attributes = name.startswith("._") and not is_folder  # macOS adds such files
+    return has_attributes or (name.startswith(".") and not _MOODLE.fullmatch(name))
 
 
 def read_attachment_number(name: str) -> int | None:

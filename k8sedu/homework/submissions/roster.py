@@ -22,6 +22,7 @@ from k8sedu.homework.submissions.folder_entries import (
     FoundNotebook,
     entries,
     list_owners,
+    name_upload,
     read_entry,
     strip_extension,
 )
@@ -108,6 +109,8 @@ class Submission(NamedTuple):
     """The member of the group who sent it."""
     origin: Origin | None = None
     """Who sent it, unless that is this student or this member alone."""
+    uploaded: str = ""
+    """The student's own name for the notebook."""
 
     @property
     def sent_by(self) -> Origin:
@@ -235,6 +238,7 @@ def match_entries(
                 remarks=notes,
                 source=entry.source,
                 sent=entry.sent,
+                uploaded=name_upload(entry, path) if path else "",
                 origin=_find_origin(entry, matcher),
             )
             by_student.setdefault(name, []).append(submission)

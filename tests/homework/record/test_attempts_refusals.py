@@ -212,3 +212,23 @@ def test_grading_again_finds_a_wrong_file_that_was_recorded_as_work(monkeypatch)
     assert points()["s1"] == 0
     assert "changed points: s1 (0 → 12)" in grade()
     expect_earlier_work_to_count()
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "_71_501_lecture 3.ipynb",
+        "Ada Zhou_71_assignsubmission_file/lecture 3.ipynb",
+        ". Zhou_71_assignsubmission_file/lecture 3.ipynb",
+        "_71_assignsubmission_file/lecture 3.ipynb",
+        "Quorums_s1_attempt_2026-11-01-10-00-00_lecture 3.ipynb",
+    ],
+)
+def test_a_refusal_names_the_file_as_the_student_did(name):
+    """`collect` renames it. The platform's name for Ada may be empty, or begin with a dot."""
+    Path("class.csv").write_text("Identifier,SID,Canvas user id\nParticipant 71,s1,71\n")
+    write_wrong_notebook(Path("download", name), "cut off")
+    call("collect download --students class.csv --assignment quorum")
+    grade("submissions --assignment quorum.ipynb --students class.csv", None)
+    call("feedback grades.csv")
+    assert '"note">lecture 3.ipynb ' in Path("feedback/s1.html").read_text("utf-8")
