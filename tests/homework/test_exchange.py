@@ -51,10 +51,14 @@ def test_a_page_without_a_label_is_dated_by_its_file(tmp_path: Path) -> None:
     os.utime(tmp_path / "submitted" / "bob" / "etcd" / "timestamp.txt", (10, 10))
     os.utime(feedback / "etcd" / "bob.html", (20, 20))
     (tmp_path / "submitted" / "ada" / "etcd" / "timestamp.txt").chmod(0o600)
+    (feedback / "etcd" / "ada.html").chmod(0o600)
     assert address_pages(tmp_path / "submitted", feedback, "etcd") == ["bob", "cleo", "dan"]
     (page,) = feedback.glob("*/etcd/*.html")
     assert page.read_text(encoding="utf-8") == "etcd/ada.html"
     assert {file.name for file in (feedback / "ada" / "etcd").iterdir()} == {page.name, *RECEIPT}
+    # Students must be able to read the page once nbgrader has copied it with its permissions.
+    assert page.stat().st_mode == (feedback / "etcd" / "bob.html").stat().st_mode
+    assert os.name == "nt" or page.parent.stat().st_mode & 0o077 == 0
 
 
 def call(line: str) -> None:
