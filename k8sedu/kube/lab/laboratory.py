@@ -31,6 +31,7 @@ from k8sedu.kube.lab.menu_commands import (
     drop_why,
     name_thing,
 )
+from k8sedu.kube.lab.own_state import DesignRuns
 from k8sedu.kube.lab.pictures import find_scalable_workload
 from k8sedu.kube.lab.plan import Plan, Runs, check_wait, parse_line, plan_first_apply
 from k8sedu.kube.lab.session_export import program, scenario_of, scenario_text
@@ -49,6 +50,7 @@ from k8sedu.kube.views.cluster.picture.arrangement import Wishes
 from k8sedu.kube.views.cluster.picture.parts import ALL_PARTS, PARTS
 from k8sedu.language import LANGUAGES, Words, as_bilingual, say
 from k8sedu.limits import LAB_NODES, LAB_STEPS
+from k8sedu.puzzles.puzzle import Puzzle
 from k8sedu.sim.faults import Fault, read_faults
 from k8sedu.sim.grammar import format_time
 from k8sedu.sim.scenario import Scenario
@@ -253,6 +255,12 @@ class Laboratory(PuzzleLab):
             plan = plan.then(line, run_us=self.future_us, keeps=lambda *_: True)
         self.history.change(plan)
         self.show(self._build_film(lines[-1].at_us))
+
+    def pose(self, puzzle: Puzzle, options: Mapping[str, object]) -> None:
+        """Set a puzzle, and keep its experiments out of the lines that the controls write."""
+        if self._workbench:
+            self._workbench.design = DesignRuns(puzzle, self._runs, self._opening)
+        super().pose(puzzle, options)
 
     def begin_trial(self, begin_us: int) -> None:
         """Let the shop count its customers from the beginning of a trial."""

@@ -126,6 +126,10 @@ class Runs:
         self._cached_runs: deque[tuple[Plan, Trace]] = deque(maxlen=MAX_CACHED_RUNS)
         self.observers = list(observers)
 
+    def start_another(self, observers: Sequence[Callable[..., Observer]]) -> Runs:
+        """Return runs of the same cluster, which keep their own state and caches."""
+        return Runs(self.settings, seed=self.seed, observers=observers, **self._cluster_options)
+
     def observe(
         self, plan: Plan, kinds: Sequence[Callable[..., Observer]], values: Sequence[type] = ()
     ) -> list[Any]:

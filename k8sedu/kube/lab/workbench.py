@@ -12,9 +12,9 @@ from k8sedu.kube.customers.lab import ControlError, RateControl, list_customer_l
 from k8sedu.kube.kubectl import Result
 from k8sedu.kube.lab.controls import MAX_SLIDER_PODS
 from k8sedu.kube.lab.field_controls import POD_SPEC, FieldControl, read_field
-from k8sedu.kube.lab.manifest_editor import OwnObjects, needs_baseline, write_manifest
+from k8sedu.kube.lab.manifest_editor import needs_baseline, write_manifest
+from k8sedu.kube.lab.own_state import DesignRuns, OwnState, read_own_objects, read_own_state
 from k8sedu.kube.lab.plan import Plan, Runs
-from k8sedu.kube.lab.session_export import list_used_manifests
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Control, Editor
 from k8sedu.stage.widgets.explore import Event
@@ -73,6 +73,8 @@ class Workbench:
     def __init__(self, runs: Runs, offers: Sequence[Offer | str] | None, opening: Plan) -> None:
         self._runs = runs
         self._offers = None if offers is None else _read_offers(offers)
+        self.design: DesignRuns | None = None
+        """In a puzzle, what the lines of the design copy their values from."""
         for offer in self._offers or ():
             if isinstance(offer, FieldControl):
                 offer.require_field(self._list_objects(opening))
@@ -89,8 +91,7 @@ class Workbench:
 
     def write_manifest(self, plan: Plan) -> str:
         """Return the text with which the editor opens."""
-        texts = [text for _, text in list_used_manifests(self._runs.run(plan))]
-        return write_manifest(self._read_own_objects(plan), texts)
+        return write_manifest(*self._read_edited_state(plan))
 
     def read_event(self, event: Event, plan: Plan) -> Change | None:
         """Return what an event stands for, or None if it is not from one of these controls.
@@ -106,7 +107,15 @@ class Workbench:
             return None
         if isinstance(offer, RateControl):
             return Change((offer.write_line(self._runs.run(plan), event.value, event.time_us),))
-        return Change((offer.write_line(self._list_objects(plan), event.value),))
+        objects = self._list_objects(plan)
+        line = offer.write_line(objects, event.value)
+        if self.design and self.design.counts(line):
+            # A patch repeats the whole of a list that has no merge key.
+            owner = offer.require_field(objects).owner
+            designed = self.design.read_state(plan).objects
+            twins = [own for own in designed if (own.kind, own.key) == (owner.kind, owner.key)]
+            line = offer.write_line(twins, event.value) if offer.find_field(twins) else line
+        return Change((line,))
 
     def _read_edit(self, text: str, plan: Plan) -> Change:
         number = next(number for number in count(1) if f"edit-{number}.yaml" not in plan.files)
@@ -121,17 +130,18 @@ class Workbench:
             raise RefusedChangeError(EMPTY_MANIFEST)
         files = [(name, text)]
         shown_text = self.write_manifest(plan)
-        if needs_baseline(self._read_own_objects(plan), shown_text, text):
+        if needs_baseline(self._read_edited_state(plan).objects, shown_text, text):
             files.insert(0, (f"before-{number}.yaml", shown_text))
         return Change(tuple(f"apply -f {name}" for name, _ in files), tuple(files))
 
-    def _read_own_objects(self, plan: Plan) -> list[ApiObject]:
-        (observer,) = self._runs.observe(plan, [OwnObjects])
-        return list(observer.latest.values())
+    def _read_edited_state(self, plan: Plan) -> OwnState:
+        if self.design and self.design.counts("apply -f edit.yaml"):
+            return self.design.read_state(plan)
+        return read_own_state(self._runs, plan)
 
     def _list_objects(self, plan: Plan) -> list[ApiObject]:
         """Return the user's objects, beginning with the shop's workload and its Service."""
-        objects = self._read_own_objects(plan)
+        objects = read_own_objects(self._runs, plan)
         lines = list_customer_lines(self._runs.run(plan).script)
         names = [line.arguments.service for line in lines[:1]]
         services = [
