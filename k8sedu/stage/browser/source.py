@@ -69,7 +69,8 @@ LAB_PARTS = (
 )
 REQUEST_PARTS = ("requests", "trouble")
 CONNECTION_PARTS = (*REQUEST_PARTS, "stall", "mirror", "jupyter", "connection")
-LIVE_PARTS = (*REQUEST_PARTS, *LAB_PARTS, "memory", "python", "pages", "links", "cells", "live")
+PAGE_PARTS = ("memory", "visits", "python", "pages", "links", "cells", "live")
+LIVE_PARTS = (*REQUEST_PARTS, *LAB_PARTS, *PAGE_PARTS)
 WIDGET_PARTS = (*CONNECTION_PARTS, *LAB_PARTS, "stretches", "widget")
 FOLDER = files("k8sedu.stage") / "js"
 LAST_COMMENT = re.compile(r"(?<=[;{,]) // .*")

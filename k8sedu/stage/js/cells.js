@@ -28,7 +28,33 @@ const showCell = (element, place) => {
     status.textContent = text;
   };
   const posing = posingOf(element);
-  const keep = (hasEnded) => posing && remember(["code", posing.tasks[0].name], { code: cell.sent, hasEnded });
+  const name = posing ? `code ${posing.tasks[0].name}` : key;
+  let visit, linkedCode, ownCode; // a shared link, its code, and the reader's code that it has replaced
+  let runningVisit; // the one in which the running code was sent
+  const keep = (hasEnded) => {
+    if (runningVisit) return runningVisit.keep({ code: cell.sent, linkedCode });
+    if (posing) remember(["code", posing.tasks[0].name], { code: cell.sent, hasEnded });
+  };
+  const enter = (next, code, sharedCode) => {
+    if (!visit) ownCode = area.value;
+    visit?.notice.remove();
+    visit = next;
+    linkedCode = sharedCode;
+    element.prepend(visit.buildNotice(() => {
+      visit = undefined;
+      cell.fill(ownCode, cellWord("keys"));
+      clear();
+    }));
+    cell.fill(code, cellWord("sent"));
+  };
+  const clear = () => {
+    answer.replaceChildren();
+    for (const task of posing?.tasks ?? []) SHOWN.verdict({ key: task.key, state: { verdict: null } });
+  };
+  const credit = ({ key: card, state }) => {
+    const task = posing.tasks.find((each) => each.key === card);
+    return { key: card, state: { ...state, done: state.done && (runningVisit?.credits(task.name) ?? true) } };
+  };
   const message = () => {
     running();
     const above = element.previousElementSibling?.querySelector('[data-mounted="live"] > div')?.k8sedu.model;
@@ -36,12 +62,14 @@ const showCell = (element, place) => {
   };
   const run = () => {
     if (cell.question) return;
-    answer.replaceChildren();
+    clear();
     [stop.hidden, start.hidden] = [false, true];
     cell.sent = area.value;
+    runningVisit = visit;
+    if (visit) visit.hasActed = cell.sent !== linkedCode;
+    dropCopiedLink(key);
     keep(false);
     for (const id of posing?.outputs ?? []) document.getElementById(id).hidden = true; // they belong to the original code
-    for (const task of posing?.tasks ?? []) SHOWN.verdict({ key: task.key, state: { verdict: null } });
     cell.question = { isCell: true, ask: message, done: () => (settle(), keep(true)), end: (why) => settle(cellWord(why)) };
     running();
     askPython(cell.question);
@@ -56,7 +84,13 @@ const showCell = (element, place) => {
     element,
     settle,
     wait: () => (status.textContent = cellWord(document.documentElement.dataset.python ? "running" : "starting")),
-    hear: (kind, content) => answer.append(...SHOWN[kind](content, answer)),
+    hear: (kind, content) => answer.append(...SHOWN[kind](kind === "verdict" ? credit(content) : content, answer)),
+    visit: (link, code) => {
+      element.scrollIntoView({ block: "center" });
+      if (!visit && code === area.value) return dropLink(); // the reader has copied this link here
+      const next = new Visit(name, link);
+      enter(next, next.work?.code ?? code, code);
+    },
     fill: (code, remark = "") => {
       area.value = code;
       area.rows = Math.min(20, Math.max(3, code.split("\n").length + 1));
@@ -70,17 +104,13 @@ const showCell = (element, place) => {
   if (isMetered()) megabytes().then((number) => cell.question || (status.textContent = cellWord("size").replace("{}", number)));
   element.append(area, h("div", { class: "row" }, start, stop, button(cellWord("link"), copy), status), answer);
   places.set(key, cell);
-  if (!posing) return;
-  status.before(button(cellWord("restore"), () => (cell.fill(element.dataset.code), run())));
-  const earlier = recall(["code", posing.tasks[0].name]);
-  if (typeof earlier?.code !== "string" || earlier.code === element.dataset.code) return;
-  cell.fill(earlier.code);
-  if (earlier.hasEnded) run(); // an endless loop would block the page on every visit
-};
-
-const fillCell = ({ cell, code }) => {
-  places.get(cell).fill(String(code), cellWord("sent"));
-  places.get(cell).element.scrollIntoView({ block: "center" });
+  if (posing) status.before(button(cellWord("restore"), () => (cell.fill(element.dataset.code), run())));
+  const earlier = posing && recall(["code", posing.tasks[0].name]);
+  const hasEarlier = typeof earlier?.code === "string" && earlier.code !== element.dataset.code;
+  if (hasEarlier) cell.fill(earlier.code);
+  const resumed = Visit.resume(name);
+  if (resumed) enter(resumed, resumed.work.code, resumed.work.linkedCode);
+  else if (hasEarlier && earlier.hasEnded) run(); // an endless loop would block the page on every visit
 };
 
 // A laboratory that a cell had opened, `cell-1/2`: it comes back below that cell.
@@ -89,10 +119,12 @@ const runInCell = (key) => {
   const hear = (kind, content) => {
     if (content && !content.document) return; // the step alone
     cell.settle();
-    if (content) cell.hear("film", { key, live: true, ...content });
-    else tellUnreadable();
+    if (!content) return tellUnreadable();
+    cell.hear("film", { key, live: true, ...content });
+    places.get(key).enter(visit, true);
   };
-  places.set(key, { ...cell, hear });
+  let visit;
+  places.set(key, { ...cell, hear, enter: (next) => (visit = next) });
   return places.get(key);
 };
 

@@ -30,12 +30,38 @@ const returnCards = (posing) => {
   }
 };
 
+// These only continue, test or replay the run that is there.
+const WATCHING = ["extend", "test", "trial", "trial_seen", "design"];
+const isAction = ({ action, control } = {}) => (action ? action !== "why" : Boolean(control) && !WATCHING.includes(control));
+
 // A film or a laboratory. Its state is what a widget has, with the recipe that leads to it.
 export const showFilm = (key, element, state) => {
   const ears = {};
   const tell = (name, content) => (ears[name] ?? []).forEach((ear) => ear(content));
   const posing = posingOf(element);
   let isTouched = false; // the picture may stop before the new recipe has arrived
+  let visit, earlierVisit; // the shared link whose run this is, and the one before it
+  const ownName = posing && ["lab", posing.tasks[0].name];
+  const recallOwn = () => {
+    const earlier = posing && recall(ownName);
+    return posing && earlier?.opening === posing.opening ? earlier.recipe : undefined;
+  };
+  const openingStep = state.step;
+  let ownRecipe = recallOwn() ?? state.recipe;
+  const setVisit = (next) => {
+    visit?.notice.remove();
+    visit = next;
+    if (visit && ownRecipe) element.before(visit.buildNotice(() => model.showOwn(openingStep, Boolean(posing))));
+  };
+  const keep = (recipe) => {
+    if (recipe !== state.recipe) dropCopiedLink(key);
+    if (visit) {
+      visit.hasActed ||= Boolean(waiting[0]?.isCell) && recipe !== state.recipe;
+      return visit.keep({ recipe, step: state.step });
+    }
+    ownRecipe = recipe;
+    if (posing) remember(ownName, { opening: posing.opening, recipe });
+  };
   const sleep = () => {
     if (state.live) model.hear("state", { live: false, remark: "asleep", card: {}, document: state.document });
     returnCards(posing);
@@ -47,7 +73,11 @@ export const showFilm = (key, element, state) => {
       if (why === "asleep") sleep();
       model.hear("message", { sender: message?.sender, number: message?.number, error: why === "asleep" ? "" : told(why) });
     };
-    askPython({ isIdle: !message, ask: () => [key, state.recipe, state.step, message, posingOf(element) ?? state.setup], done, end });
+    const ask = () => {
+      if (visit && isAction(message?.request)) visit.hasActed = true;
+      return [key, state.recipe, state.step, message, posingOf(element) ?? state.setup];
+    };
+    askPython({ isIdle: !message, ask, done, end });
   };
   const requests = new Requests({ post, diagnose: () => (running && waiting[0].isCell ? "page_busy" : "") });
   const model = {
@@ -65,15 +95,37 @@ export const showFilm = (key, element, state) => {
     requests,
     hear: (kind, content) => {
       if (kind === "message") return content.sender ? requests.hear(content) : tell("msg:custom", content);
-      if (kind === "recipe" && posing) remember(["lab", posing.tasks[0].name], { opening: posing.opening, recipe: content });
+      if (kind === "recipe") keep(content);
       if (kind === "recipe") return void (state.recipe = content);
-      if (kind === "refused") tellUnreadable();
+      if (kind === "refused") model.refuse(), tellUnreadable();
       content ??= { document: state.document }; // with its own caption
       Object.assign(state, content);
-      if (posing) content.card?.finished?.forEach((isDone, number) => isDone && remember(["point", posing.tasks[number].name], true));
+      const solved = posing?.tasks.filter((_, number) => content.card?.finished?.[number]) ?? [];
+      for (const { name } of solved) if (visit?.credits(name) ?? true) remember(["point", name], true);
       for (const name of Object.keys(content)) tell(`change:${name}`);
     },
     element,
+    name: posing?.tasks[0].name ?? key,
+    enter: (next, isOnlyRun) => {
+      if (isOnlyRun) ownRecipe = ""; // a cell has opened this lab for the link
+      earlierVisit = visit;
+      setVisit(next);
+    },
+    refuse: () => {
+      if (visit?.work) visit.leave(); // or every load would try it again
+      setVisit(earlierVisit);
+    },
+    isOwn: (recipe) => recipe === ownRecipe,
+    showOwn: (step, isResumed) => {
+      model.wait();
+      const ask = () => {
+        visit?.leave();
+        model.enter(undefined);
+        state.recipe = ownRecipe;
+        return [key, ownRecipe, step, isResumed ? { resume: true } : { show: true }, posingOf(element) ?? state.setup];
+      };
+      askPython({ ask, end: () => {} });
+    },
     wait: () => document.documentElement.dataset.python || explain(element.lastElementChild),
     forget: () => state.recipe || sleep(), // nothing leads back to it
   };
@@ -93,12 +145,16 @@ const showLaboratory = async (element, place) => {
   const posing = posingOf(element);
   const model = showFilm(String(place), element, { document: film, step: Number(step ?? 0), live: true, opens_paused: isMetered() || location.hash.startsWith("#k8sedu="), recipe, clock, card: posing?.card });
   const earlier = posing && recall(["lab", posing.tasks[0].name]);
-  if (earlier?.opening === recipe && earlier.recipe !== recipe) {
+  const hasEarlier = earlier?.opening === recipe && earlier.recipe !== recipe;
+  if (hasEarlier) {
     model.set("step", element.lastElementChild.k8sedu.clock.index);
     model.set("recipe", earlier.recipe);
     model.wait();
-    return void model.post({ resume: true });
+    model.post({ resume: true });
   }
+  const visit = Visit.resume(model.name);
+  if (visit) showVisit(String(place), model, visit, visit.work);
+  if (hasEarlier || visit) return;
   if (!isMetered()) return void (window.requestIdleCallback ?? setTimeout)(() => model.post(null));
   const size = h("p", { class: "remark k8sedu-size" });
   element.after(size);
