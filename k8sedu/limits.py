@@ -172,6 +172,16 @@ MEMORY = Limit(
     "memory that one run, or drawing it, adds to the process", 2_048, "MiB", _SMALLER_RUN
 )
 LINES = Limit("lines of a scenario, and faults of a run", 50_000, "lines", "use fewer lines")
+ANSWER_LINES = Limit(
+    "answer to a lab question, unless it sets `max_lines`", 200, "lines", "use fewer lines"
+)
+ANSWER_STEPS = Limit(
+    "run of such an answer, or more if the question's own run is large; its memory, Pods and"
+    " requests are limited in proportion",
+    5_000,
+    "steps",
+    _SMALLER_RUN,
+)
 INSTANT_ACTIONS = Limit(
     "actions of your SimPy processes at one simulated instant",
     20_000,

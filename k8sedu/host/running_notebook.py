@@ -55,9 +55,13 @@ def cell_id() -> str:
 
     A program that runs cells itself puts their id into `shell.k8sedu_cell_id`.
     """
-    metadata = _read_request().get("metadata") or {}
-    cell = getattr(find_shell(), "k8sedu_cell_id", "") or metadata.get("cellId")
+    cell = getattr(find_shell(), "k8sedu_cell_id", "") or read_request_metadata().get("cellId")
     return f"{find_notebook_name()} {cell}".strip() if cell else ""
+
+
+def read_request_metadata() -> dict[str, Any]:
+    """Return what the front end has sent about the running cell. JupyterLab sends its metadata."""
+    return _read_request().get("metadata") or {}
 
 
 def find_notebook_name() -> str:

@@ -31,6 +31,13 @@ STALL = """() => {
     };
     window.stalls = 0;
 }"""
+CELL = "jupyterapp.shell.currentWidget.content.widgets.find((cell) => cell.model.id === '{}')"
+RUN_CHECK = """async () => {
+    const { content } = jupyterapp.shell.currentWidget;
+    content.deselectAll();
+    content.activeCellIndex = content.widgets.length - 1;
+    await jupyterapp.commands.execute("notebook:run-cell");
+}"""
 LIVE_LAB = ".jp-Cell:not(.k8sedu-stale) .jp-OutputArea-output.lm-Panel .player"
 
 
@@ -118,7 +125,9 @@ def test_a_deleted_cell_returns_when_it_is_needed(server: tuple[Lab, Any]) -> No
 
 
 def test_use_as_my_answer_writes_the_cell(server: tuple[Lab, Any]) -> None:
-    """The extension also runs the answer and its check."""
+    """The extension also runs the answer and its check. The check reads text that has not run yet,
+    and the button repairs a cell that fails.
+    """
     lab, page = server
     write(lab.folder, "leader.ipynb", dict(hand_in(LEADER, {}).data))
     lab.run_all(page, "leader.ipynb")
@@ -133,6 +142,20 @@ def test_use_as_my_answer_writes_the_cell(server: tuple[Lab, Any]) -> None:
     assert [cell["source"] for cell in cells if cell["id"] == "q1"] == [
         f"script = r'''\n{RIGHT}\n'''"
     ]
+    button = page.get_by_role("button", name="Use as my answer")
+    for text, in_check, in_lab in (
+        ("at 300ms timeout n1", "does not reach this goal", "not your answer yet"),
+        ("script = ('", "stops with an error", "Your answer cannot run"),
+        ("", "is not answered yet", "not your answer yet"),
+    ):
+        page.evaluate(f"(text) => {CELL.format('q1')}.model.sharedModel.setSource(text)", text)
+        page.get_by_text("You have edited the answer" if text else in_lab).wait_for()
+        page.evaluate(RUN_CHECK)
+        page.locator("td", has_text=in_check).first.wait_for(state="attached")
+        page.locator(".own-answer", has_text=in_lab).wait_for()
+        button.click()
+        page.get_by_text("1 of 1 check passes").wait_for(state="attached")
+        page.get_by_text("Your answer has this script.").wait_for()
     page.evaluate("jupyterapp.shell.currentWidget.dispose()")
 
 

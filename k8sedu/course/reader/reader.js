@@ -544,7 +544,7 @@ function activate(app, tracker, jupyter, installed, launch) {
     app.restored.then(() => app.shell.collapseLeft?.()); // pictures need the width
   }
   document.head.append(Object.assign(document.createElement("style"), { textContent: installed.style }));
-  takeAnswers(tracker, jupyter.CodeCell);
+  takeAnswers(tracker, jupyter);
   tracker.forEach(lead);
   tracker.widgetAdded.connect((/** @type {unknown} */ _, /** @type {Panel} */ panel) => lead(panel));
   app.shell.currentChanged?.connect(refresh);

@@ -34,6 +34,7 @@ from k8sedu.homework.assignment.notebook import (
     NotebookError,
     remove_region,
 )
+from k8sedu.homework.assignment.pasted_answers import has_own_answer
 from k8sedu.homework.assignment.short_checks import list_short_forms
 from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.sandbox.inside import JUDGE
@@ -221,6 +222,14 @@ def _locate_tests(
     instructor's order.
     """
     position_by_test = {piece.checks: index for index, piece in enumerate(code)}
+    for index, piece in enumerate(code):
+        # As in the notebook, no later cell replaces the answer to a lab question.
+        if (
+            piece.role
+            and (variable := piece.role.lab_answer)
+            and has_own_answer(piece.own, variable)
+        ):
+            position_by_test[f"{piece.role.grade_id}-tests"] = index
     place = 0
     for name in assignment.splits:
         place = max(place, position_by_test[name])

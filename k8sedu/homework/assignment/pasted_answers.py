@@ -1,31 +1,31 @@
-r"""Recognize a lab's "Copy as Python" or scenario that a student has pasted over an answer cell.
+r"""Recognize an answer to a lab question that does not set its variable: typed commands, a string
+or a list on its own, or a lab's scenario or "Copy as Python".
 
-Such a cell does not set the answer's variable, so its text becomes the value, in the notebook and
-in the grader alike. A program is only read, because running it would not tell its lines apart.
+The cell's text then becomes the value, in the notebook and in the grader alike. A program is only
+read, because running it would not tell its lines apart.
 
 >>> read_program("from k8sedu import kube\nlines = ['at 0 crash node-1']")
 {'lines': ['at 0 crash node-1']}
->>> bind_pasted_text("at 1s crash n1", "faults")
-"faults = 'at 1s crash n1'"
+>>> bind_pasted_text("crash n1", "faults"), bind_pasted_text("['heal'] * 2", "faults")
+("faults = 'crash n1'", "faults = ['heal'] * 2")
 """
 
 import ast
 import re
 from contextlib import suppress
+from keyword import iskeyword
 from typing import Any
 
+from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.split import bound_names, tree_of
-from k8sedu.host.running_notebook import (
-    cell_id,
-    find_shell,
-    find_user_names,
-    follow_cells,
-    read_cell_id,
-)
 
 SCRIPT_NAMES = ("scenario", "script", "lines", "commands")
 """The variables in which the labs' programs have their lines."""
-BEGINS_SCRIPT = re.compile(r"(?:\s*#.*\n)*\s*(?:system [\w.]+\s*\n|at \d)")
+SYSTEMS = ("raft", "etcd", "borg", "kube.proxy", "kube.scheduler", "kube")
+"""The models that can have a lab question; the slowest to load are last."""
+FIRST_LINE = re.compile(r"^[^\S\n]*([^#\s].*)", re.MULTILINE)
+BEGINS_SCRIPT = re.compile(r"system [\w.]+\s*$|at \d", re.MULTILINE)
+BEGINS_COMMAND = re.compile(r"[a-z][\w-]*(?::? +[^\s=(]|[;；]|\s*$)")
 IMPORTS_MODEL = re.compile(r"^from k8sedu import ", re.MULTILINE)
 
 
@@ -47,62 +47,70 @@ def read_program(text: str) -> dict[str, Any]:
 
 
 def is_bare_script(source: str) -> bool:
-    """Return whether a cell has a scenario or lines with times, and not Python."""
-    return BEGINS_SCRIPT.match(source) is not None and tree_of(source) is None
+    """Return whether any cell begins like a script, and would only fail as Python.
+
+    >>> [is_bare_script(text) for text in ("stop kube-scheduler", "heal", "def f(:", "x = 1")]
+    [True, False, False, False]
+    """
+    from k8sedu.sim.faults import read_faults  # assignments without labs need no model
+
+    match = FIRST_LINE.search(source)
+    if not match or not BEGINS_COMMAND.match(match[1]) or tree_of(source) is not None:
+        return False
+    if BEGINS_SCRIPT.match(match[1]):
+        return True
+    first_command = re.split("[;；]", match[1])[0]
+    for system in () if iskeyword(match[1].split()[0]) else SYSTEMS:
+        with suppress(K8sEduError):
+            return bool(read_faults(first_command, system))
+    return False
 
 
-def is_pasted(source: str, variable: str) -> bool:
-    """Return whether a cell's text is the answer itself."""
-    return is_bare_script(source) or bool(
-        read_program(source) and variable not in bound_names(source)
-    )
+def assigns_variable(source: str, variable: str) -> bool:
+    """Return whether a cell sets a variable, or tries to although it is not valid Python."""
+    if tree_of(source) is not None:
+        return variable in bound_names(source)
+    pattern = rf"^(?:>>>|%time|In \[\d+\]:)?[^\S\n]*{re.escape(variable)}(?:: \S+)? *\+?[=＝]"
+    return re.search(pattern, source, re.MULTILINE) is not None
+
+
+def has_own_answer(source: str, variable: str) -> bool:
+    """Return whether an answer cell gives its variable more than the empty text of the template."""
+    tree = tree_of(source)
+    if tree is None:
+        return assigns_variable(source, variable)
+    blank = re.compile(rf"{re.escape(variable)} = (?:\[\]|'(?: |\\n)*')")
+    statements = map(ast.unparse, tree.body)
+    return any(variable in bound_names(text) and not blank.fullmatch(text) for text in statements)
 
 
 def bind_pasted_text(source: str, variable: str) -> str:
     """Return an answer cell as code that sets the answer's variable."""
-    return f"{variable} = {source!r}" if is_pasted(source, variable) else source
+    if assigns_variable(source, variable):
+        return source
+    tree = tree_of(source)
+    match tree:
+        case ast.Module([ast.Expr(value)]) if _is_text_or_list(value):
+            return f"{variable} = {ast.get_source_segment(source, tree.body[0])}"
+    is_text = tree is None or read_program(source) or _has_only_words(tree)
+    return f"{variable} = {source!r}" if is_text else source
 
 
-class AnswerCells:
-    """Does in a running notebook what `bind_pasted_text` does for the grader."""
-
-    def __init__(self) -> None:
-        """Begin without any cells."""
-        self._variables: dict[str, str] = {}
-        """The id of an answer cell → its variable."""
-        self._sources: dict[str, str] = {}
-        """The id of a cell → the text with which it has last run."""
-        self._last_source = ""
-
-    def follow(self) -> None:
-        """Watch the notebook's cells from now on."""
-        if follow_cells("post_run_cell", self._note_cell):
-            find_shell().input_transformers_post.append(_skip_bare_script)
-
-    def read(self, cell: str, variable: str) -> Any:
-        """Return the current answer, and keep its variable up to date from now on."""
-        self._variables[cell] = variable
-        # VS Code and Colab have their own ids, but there, too, the answer runs just before its lab.
-        _bind_variable(self._sources.get(cell, self._last_source), variable)
-        return find_user_names().get(variable, "")
-
-    def _note_cell(self, result: Any) -> None:
-        info = getattr(result, "info", None)
-        cell = read_cell_id(info) or cell_id().rpartition(" ")[2]
-        self._last_source = getattr(info, "raw_cell", None) or ""
-        self._sources[cell] = self._last_source
-        if cell in self._variables:
-            _bind_variable(self._last_source, self._variables[cell])
+def _is_text_or_list(node: ast.expr) -> bool:
+    match node:
+        case ast.BinOp(left):
+            return _is_text_or_list(left)
+        case ast.Constant(str()) | ast.JoinedStr() | ast.List() | ast.Tuple() | ast.ListComp():
+            return True
+    return False
 
 
-def _bind_variable(source: str, variable: str) -> None:
-    if is_pasted(source, variable):
-        find_user_names()[variable] = source
-
-
-def _skip_bare_script(lines: list[str]) -> list[str]:
-    """Keep a syntax error from stopping Run All."""
-    return ["pass\n"] if is_bare_script("".join(lines)) else lines
-
-
-ANSWER_CELLS = AnswerCells()
+def _has_only_words(tree: ast.Module) -> bool:
+    """Return whether lines such as `heal` or `x=1` are valid Python only by chance."""
+    has_code = any(
+        isinstance(node, ast.Call) or _is_text_or_list(node)
+        for node in ast.walk(tree)
+        if isinstance(node, ast.expr)
+    )
+    are_simple = all(isinstance(line, ast.Expr | ast.Assign | ast.AnnAssign) for line in tree.body)
+    return bool(tree.body) and are_simple and not has_code

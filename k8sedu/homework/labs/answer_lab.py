@@ -6,16 +6,25 @@ browser hands it to the JupyterLab extension, or else to the clipboard (`stage/j
 
 import sys
 from collections import Counter
+from collections.abc import Callable
+from functools import partial
 from hashlib import sha256
 from html import escape
 from typing import Any, Protocol
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.checking import CheckError
-from k8sedu.homework.assignment.pasted_answers import ANSWER_CELLS
+from k8sedu.homework.assignment.pasted_answers import assigns_variable
 from k8sedu.homework.assignment.values import write_assignment
-from k8sedu.homework.labs.scripts import Script, ScriptError, format_start, repeats_start
-from k8sedu.host.running_notebook import find_shell, find_user_names, follow_cells
+from k8sedu.homework.labs.answer_cells import ANSWER_CELLS
+from k8sedu.homework.labs.scripts import (
+    Script,
+    ScriptError,
+    describe_failure,
+    format_start,
+    repeats_start,
+)
+from k8sedu.host.running_notebook import find_shell, follow_cells
 from k8sedu.language import Words, duration, plural, say
 from k8sedu.puzzles.designs import Design, list_added_lines
 from k8sedu.puzzles.puzzle import Puzzle
@@ -35,6 +44,11 @@ IS_SAME = Words("Your answer has this script.", "你的答案就是这个脚本�
 DIFFERS = Words("This script is not your answer yet.", "这个脚本还不是你的答案。")
 LABELS = {
     "use": Words("Use as my answer", "用作我的答案"),
+    "differs": DIFFERS,
+    "edited": Words(
+        "You have edited the answer cell. Run it to compare it with this script.",
+        "你修改了答案单元格。请运行它，再与这个脚本比较。",
+    ),
     "paste": Words(
         "Your answer has not changed yet, because only k8sedu’s JupyterLab extension can write a"
         " cell. Replace the text of the answer cell above with this, and run that cell.",
@@ -42,6 +56,7 @@ LABELS = {
         "请用下面的文本替换上方答案单元格的内容，然后运行该单元格。",
     ),
 }
+BROKEN = "Your answer cannot run: {error}", "你的答案无法运行：{error}"
 UNREADABLE = (
     "The lab opens without your answer, which cannot run: {error}",
     "你的答案无法运行，所以实验没有载入它：{error}",
@@ -61,6 +76,12 @@ class Question(Protocol):
     def read_design(self, answer: Any) -> Design:
         """Return the lines and manifests of an answer that count."""
 
+    def check_run_size(self, design: Design) -> None:
+        """Raise an error if the checks refuse a design as too large."""
+
+    def run_within_limits[ResultT](self, simulate: Callable[[], ResultT]) -> ResultT:
+        """Call a function that simulates an answer, unless that run is too large."""
+
 
 class AnswerLab:
     """Ties a lab, `widget`, to an answer cell."""
@@ -70,6 +91,8 @@ class AnswerLab:
         self._question = question
         self._cell = cell
         self._variable = variable
+        self._refused: tuple[Design, str] | None = None
+        """The answer that the lab could not open, and the reason."""
         self.widget = self._open_widget()
         self.widget.history.check = self._read_lab
         design = self._load_answer(ANSWER_CELLS.read(cell, variable))
@@ -87,12 +110,18 @@ class AnswerLab:
         if shell := find_shell():
             shell.events.unregister("post_run_cell", self._show_card)
 
-    def describe_missing_actions(self, answer: Any) -> str:
-        """Return a reminder if the student has acted in the lab, and the answer lacks that."""
+    def remind(self, answer: Any) -> str:
+        """Return a reminder if the answer cell has failed, or lacks actions from the lab."""
+        try:
+            in_answer = self._question.read_design(answer)
+        except K8sEduError:
+            in_answer = Design()  # the checks give the reason
+        else:
+            if failure := self._describe_late_failure():
+                return failure
         if self.widget.is_untouched:
             return ""
         in_lab = self._read_lab()
-        in_answer = self._read_leniently(answer)
         missing = Counter(in_lab.lines) - Counter(in_answer.lines)
         count = missing.total() or sum(
             in_answer.files.get(name) != text for name, text in in_lab.files.items()
@@ -145,9 +174,11 @@ class AnswerLab:
         try:
             design = question.read_design(answer)
             if lines := self._schedule_lines(design):
-                self.widget.load_lines(lines, design.files)
+                question.check_run_size(design)
+                question.run_within_limits(partial(self.widget.load_lines, lines, design.files))
                 pause_us = lines[-1].at_us
         except K8sEduError as error:
+            self._refused = design, str(error)
             sys.stderr.write(f"{say(*UNREADABLE, error=str(error)).in_()}\n")
         if not question.puzzle:
             self.widget.stand_at(pause_us)  # the times count, so the lab waits for the student
@@ -169,26 +200,41 @@ class AnswerLab:
         lines = list_added_lines(self._question.start, run)
         return self._question.read_design(Script(lines, run.parameters.get("files", {})))
 
-    def _read_leniently(self, answer: Any) -> Design:
-        try:
-            return self._question.read_design(answer)
-        except K8sEduError:
-            return Design()
-
     def _show_card(self, *_: object) -> None:
         design = self._read_lab()
-        is_same = design == self._read_leniently(find_user_names().get(self._variable, ""))
-        state = IS_SAME if is_same else DIFFERS
+        state = self._compare_answer(design)
         offer = {
             "cell": self._cell,
             "source": self._write_cell(design),
-            "is_open": bool(design.lines) and not is_same,
-            "state": (state if design.lines else NO_ACTIONS).in_(),
+            "last_run": ANSWER_CELLS.find_run(self._cell, self._variable).source,
+            "has_lines": bool(design.lines),
+            "is_open": bool(design.lines) and state != IS_SAME.in_(),
+            "state": state,
             **{name: words.in_() for name, words in LABELS.items()},
         }
         self.widget.card_extras = {"answer": offer}
         card = self.widget.card if self._question.puzzle else self._build_card()
         self.widget.card = card | self.widget.card_extras
+
+    def _compare_answer(self, design: Design) -> str:
+        """Return the sentence on how the answer cell relates to the lab's design."""
+        try:
+            answer = self._question.read_design(ANSWER_CELLS.read(self._cell, self._variable))
+        except K8sEduError as error:
+            return say(*BROKEN, error=str(error)).in_()
+        if self._refused and answer.lines and answer == self._refused[0]:
+            return say(*BROKEN, error=self._refused[1]).in_()
+        if failure := self._describe_late_failure():
+            return failure
+        if not design.lines:
+            return NO_ACTIONS.in_()
+        return (IS_SAME if design == answer else DIFFERS).in_()
+
+    def _describe_late_failure(self) -> str:
+        """Say if the answer cell has failed after it has set the answer, which then counts."""
+        run = ANSWER_CELLS.find_run(self._cell, self._variable)
+        is_late = run.error and assigns_variable(run.source, self._variable)
+        return describe_failure(run.error) if is_late else ""
 
     def _write_cell(self, design: Design) -> str:
         start = self._question.start

@@ -5,12 +5,14 @@ the notebook and the grader agree wherever the notebook is opened.
 """
 
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
-from functools import lru_cache
+from functools import cached_property, partial
 from operator import attrgetter
 from pkgutil import resolve_name
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.checking import (
     UNANSWERED,
     CheckError,
@@ -20,10 +22,20 @@ from k8sedu.homework.assignment.checking import (
 )
 from k8sedu.homework.assignment.judging import Judge, shown
 from k8sedu.homework.assignment.own_judges import JudgedBy
-from k8sedu.homework.assignment.pasted_answers import ANSWER_CELLS
+from k8sedu.homework.labs.answer_cells import ANSWER_CELLS
 from k8sedu.homework.labs.scripts import Script, ScriptError, drop_trial, read_script
+from k8sedu.homework.labs.sizes import (
+    COPIED_LINES,
+    TOO_LARGE,
+    RunSizeError,
+    check_line_count,
+    check_text_size,
+    lower_limits,
+    refuse_large_runs,
+)
 from k8sedu.homework.remarks import Kind, Remark
-from k8sedu.language import COMMA, Words, duration, plural, say
+from k8sedu.language import COMMA, Words, duration, say
+from k8sedu.limits import ANSWER_LINES, LimitError
 from k8sedu.puzzles.designs import Design, build_design, check_beginning, is_among
 from k8sedu.puzzles.puzzle import Puzzle
 from k8sedu.puzzles.verdicts import PuzzleVerdict
@@ -40,6 +52,9 @@ TRIALS_WEIGHT = 3
 """The weight of a puzzle's trials; its par has the weight 1."""
 AFTER_FAILURE_US = 5_000_000
 """How long the animation of a failed trial continues."""
+HEADROOM = 4
+"""The run of an answer may be at least this many times as large as the run without any lines."""
+SIZE_FACTORS = (1, 4, 16, 64, 1_000)
 PICTURE_OPTIONS = ("parts", "hide")
 MISSES_GOAL = Words("does not reach this goal", "没有达到这个目标")
 TRIALS_FIRST = Words("must pass the trials first", "先要通过各项考验")
@@ -71,7 +86,8 @@ class LabQuestion:
             with the function as `expected`. A judge in that place gets the script as text.
         duration: how long the checked run lasts; by default, as long as `start`.
         lines: the lines that students may use, by their first words; by default, all.
-        max_lines: how many lines an answer may have. An `until` can count as another line.
+        max_lines: how many lines an answer may have; by default, 200. An `until` can count as
+            another line.
         controls: the ids of the lab's controls to offer; by default, all but its settings. For a
             puzzle, which has its own ids, the sliders to build, as in `Puzzle.lab`.
         view: which lab, as in `Trace.lab`. `options` are passed there, too.
@@ -105,13 +121,14 @@ class LabQuestion:
         self._allowed = [lines] if isinstance(lines, str) else lines
         for beginning in self._allowed or ():
             check_beginning(beginning, self.start.system)
-        self._max_lines = max_lines
+        self._max_lines = ANSWER_LINES.most if max_lines is None else max_lines
         self.controls = controls
         self.view = self.puzzle.view if self.puzzle else view
         self.options = options
         is_table = isinstance(checks, Mapping)
         self._criteria = [Criterion(*item) for item in (checks.items() if is_table else checks)]  # type: ignore[union-attr]  # see `is_table`
-        self._simulate = lru_cache(maxsize=1)(self._simulate_design)  # all checks share one run
+        self._last_outcome: tuple[Design, Trace | PuzzleVerdict | None] | None = None
+        """All checks share one run. Its place has None if it was too large."""
         self._lab: AnswerLab | None = None
 
     def __repr__(self) -> str:
@@ -142,10 +159,15 @@ class LabQuestion:
         Raises:
             K8sEduError: a line is not valid, or the answer breaks a limit of the question.
         """
-        script = answer if isinstance(answer, Script) else read_script(answer, self.start)
+        check_text = partial(check_text_size, max_lines=self._max_lines)
+        with refuse_large_runs():
+            is_read = isinstance(answer, Script)
+            script = answer if is_read else read_script(answer, self.start, check_text)
+        # One line can stand for many, as `crash n1 n2` does.
+        check_line_count(len(script.lines) - COPIED_LINES, self._max_lines)
         system = self.start.system
         if self.puzzle:
-            if script is not answer:
+            if not is_read:
                 script = drop_trial(script, self.puzzle)
             design = self.puzzle.read_design(script.lines, script.files)
         else:
@@ -155,12 +177,37 @@ class LabQuestion:
             files = {name: text for name, text in script.files.items() if name not in given_files}
             lines = sorted(script.lines, key=attrgetter("at_us"))
             design = build_design(lines, files, system, is_timed=True)
-        if self._max_lines is not None and len(design.lines) > self._max_lines:
-            forms = "This question allows at most {lines}.", "这道题最多允许 {n} 行命令。"
-            raise ScriptError(
-                say(*forms, n=self._max_lines, lines=plural(self._max_lines, "line")).in_()
-            )
+        check_line_count(len(design.lines), self._max_lines)
         return design
+
+    def run_within_limits[ResultT](self, simulate: Callable[[], ResultT]) -> ResultT:
+        """Call a function that simulates an answer, and return its result.
+
+        Raises:
+            RunSizeError: the run exceeds the limits for an answer.
+        """
+        with refuse_large_runs():
+            try:
+                with lower_limits(1):
+                    return simulate()
+            except LimitError:
+                if self._size_factor == 1:
+                    raise
+            with lower_limits(self._size_factor):
+                return simulate()
+
+    @cached_property
+    def _size_factor(self) -> int:
+        """How many times the usual limits an answer gets, because the question itself is large."""
+        for factor in SIZE_FACTORS[:-1]:
+            with suppress(LimitError), lower_limits(factor / HEADROOM):
+                if self.puzzle is None:
+                    self._simulate_design(Design())
+                else:
+                    for trial in self.puzzle.trials:
+                        self.puzzle.run_trial(trial, Design())
+                return factor
+        return SIZE_FACTORS[-1]
 
     def replay(self, run: Trace, at: Any = None, **options: Any) -> str:
         """Return HTML that plays a run, and opens at a step or a time; by default, at its end.
@@ -178,6 +225,28 @@ class LabQuestion:
         if allowed and not all(is_among(line, allowed, self.start.system) for line in script.lines):
             forms = "This question allows only these lines: {x}.", "这道题只允许这些命令：{x}。"
             raise ScriptError(say(*forms, x=COMMA.in_().join(allowed)).in_())
+
+    def _simulate(self, design: Design) -> Trace | PuzzleVerdict:
+        if self._last_outcome is None or self._last_outcome[0] != design:
+            try:
+                outcome = self.run_within_limits(partial(self._simulate_design, design))
+            except RunSizeError:
+                self._last_outcome = design, None
+            else:
+                self._last_outcome = design, outcome
+        _, last_outcome = self._last_outcome
+        if last_outcome is None:
+            raise RunSizeError(TOO_LARGE.in_())
+        return last_outcome
+
+    def check_run_size(self, design: Design) -> None:
+        """Raise a RunSizeError before a lab or an author's judge runs too large a design."""
+        try:
+            self._simulate(design)
+        except RunSizeError:
+            raise
+        except K8sEduError:
+            pass  # the caller finds out what else is wrong
 
     def _simulate_design(self, design: Design) -> Trace | PuzzleVerdict:
         if self.puzzle:
@@ -212,6 +281,7 @@ class _LabJudge(JudgedBy):
         if not design.lines:
             return Remark(UNANSWERED.in_(), Kind.UNANSWERED)
         if isinstance(self._expected, Judge):
+            self._question.check_run_size(design)
             return self._expected.fault(str(design))
         mistake = self._find_mistake(design)
         return localize_label(mistake.text) + self._describe_late_line(design) if mistake else ""
@@ -223,6 +293,7 @@ class _LabJudge(JudgedBy):
         if not design.lines:
             return ""
         if isinstance(self._expected, Judge):
+            question.check_run_size(design)
             return self._expected.picture(str(design))
         outcome = question._simulate(design)
         if isinstance(outcome, Trace):
@@ -235,9 +306,9 @@ class _LabJudge(JudgedBy):
         return question.replay(result.run, f"{time_us}us", start=start_us / 1000, end=end_us / 1000)
 
     def remind(self, value: Any) -> str:
-        """Say if the lab has actions that the answer lacks."""
+        """Say if the answer cell has failed, or the lab has actions that the answer lacks."""
         lab = self._question._lab
-        return lab.describe_missing_actions(value) if lab else ""
+        return lab.remind(value) if lab else ""
 
     def _find_mistake(self, design: Design) -> Mistake | None:
         assert callable(self._expected)

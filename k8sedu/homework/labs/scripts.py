@@ -6,7 +6,7 @@ have settings, such as a seed. Neither counts, so a student cannot change the qu
 """
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
 from k8sedu.errors import RefusalError
@@ -16,13 +16,21 @@ from k8sedu.language import say
 from k8sedu.puzzles.designs import postpone, split_answer, subtract_lines, write_script
 from k8sedu.puzzles.puzzle import Puzzle
 from k8sedu.sim import scenario
-from k8sedu.sim.faults import Fault, read_faults
+from k8sedu.sim.faults import Fault, FaultError, read_faults
+from k8sedu.sim.wrong_lines.mistakes import Mistake, Problem
 from k8sedu.trace import Trace
 
 COMMENTED_FILE = re.compile(
     r"^# (\S+), in the folder of this file:\n((?:#(?:   .*)?\n)*)", re.MULTILINE
 )
 """Captures the name and the lines of a manifest in the scenario of a cluster's lab."""
+WIDE_SEMICOLON = re.compile(
+    r"""("(?:[^"\\\n]|\\.)*"|(?<!\w)'[^'\n]*'|(?<!\S)#.*)|；(?![^\sA-Za-z])"""
+)
+"""Matches a full-width semicolon between two lines. The group has quoted text or a comment."""
+WIDE_CHARACTER = re.compile("[！-～、。“”‘’]")
+FAILURE = "the answer cell has failed"
+"""The only key of the answer from a cell that did not run. The value is Python's error."""
 
 
 class ScriptError(RefusalError, ValueError):
@@ -36,8 +44,9 @@ class Script(NamedTuple):
     files: Mapping[str, str]
 
 
-def read_script(answer: Any, start: Trace) -> Script:
-    """Return the lines that an answer adds to the question's start.
+def read_script(answer: Any, start: Trace, check_text: Callable[[str], None]) -> Script:
+    """Return the lines that an answer adds to the question's start. `check_text` may refuse the
+    script before it is parsed.
 
     Raises:
         K8sEduError: the answer is not a valid script for this system.
@@ -49,12 +58,16 @@ def read_script(answer: Any, start: Trace) -> Script:
         text = _join_lines(next(program[name] for name in SCRIPT_NAMES if name in program))
     text, own_files = split_answer(text)
     files = {**files, **own_files} if isinstance(files, dict) else own_files
+    text = WIDE_SEMICOLON.sub(lambda match: match[1] or "; ", text)
+    check_text(text)
     system = scenario.find_system(text)
+    try:
+        lines = _read_scenario(text, start.system) if system else read_faults(text, start.system)
+    except (FaultError, scenario.ScenarioError) as error:
+        _refuse_wide_character(str(error))
+        raise
     if system:
-        lines = _read_scenario(text, start.system)
         files |= _read_commented_files(text)
-    else:
-        lines = read_faults(text, start.system)
     if program or system or repeats_start(lines, start):
         added = subtract_lines(_format_lines(lines, start.system), format_start(start))
         lines = read_faults(added, start.system)
@@ -92,7 +105,26 @@ def _format_lines(lines: Iterable[Fault], system: str) -> list[str]:
     return [line.format(system) for line in lines]
 
 
+def describe_failure(error: str) -> str:
+    """Return the sentence about an answer cell that has stopped with one of Python's errors."""
+    forms = (
+        "The answer cell stops with an error ({x}); correct it, or click “Use as my answer” in the"
+        " lab.",
+        "答案单元格运行出错（{x}）；请改正，或点击实验中的“用作我的答案”。",
+    )
+    return say(*forms, x=error).in_()
+
+
+def _refuse_wide_character(error: str) -> None:
+    """Raise a ScriptError if an error quotes a character from a Chinese keyboard."""
+    if match := WIDE_CHARACTER.search(error):
+        raise ScriptError(Mistake(Problem.WIDE_CHARACTER, match[0]).describe().in_())
+
+
 def _join_lines(answer: Any) -> str:
+    if isinstance(answer, dict) and FAILURE in answer:
+        _refuse_wide_character(str(answer[FAILURE]))
+        raise ScriptError(describe_failure(str(answer[FAILURE])))
     if isinstance(answer, str):
         return answer
     if isinstance(answer, list | tuple) and all(isinstance(line, str) for line in answer):

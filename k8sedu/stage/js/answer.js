@@ -4,7 +4,7 @@
 import { h } from "./parts.js";
 
 /** @import { Player } from "./types.js" */
-/** @typedef {{cell: string, source: string, is_open: boolean, state: string, use: string, paste: string}} Offer */
+/** @typedef {{cell: string, source: string, last_run: string, has_lines: boolean, is_open: boolean, state: string, use: string, edited: string, differs: string, paste: string}} Offer */
 
 const ANSWER_STYLE = `
 .own-answer { flex: none; display: grid; grid-template-columns: minmax(0, 1fr); gap: .35em; font-size: .93em }
@@ -28,15 +28,29 @@ export class AnswerOffer {
     this.state = h("p", { role: "status" });
     this.text = /** @type {HTMLTextAreaElement} */ (h("textarea", { readonly: "", rows: "4", hidden: true }));
     this.element = h("div", { class: "own-answer" }, h("style", {}, ANSWER_STYLE), this.button, this.state, this.text);
+    /** @type {((cell: string) => string | undefined) | undefined} returns a cell's current text, once the extension has reported an edit */
+    this.readCell = undefined;
+  }
+
+  /** @param {{notebook: Element, read: (cell: string) => string | undefined}} edit */
+  hearEdit({ notebook, read }) {
+    if (!notebook.contains(this.player.el)) return;
+    this.readCell = read;
+    this.fill();
   }
 
   /** Follow the card. */
   fill() {
-    const { model, task } = this.player;
+    const { model, task, gone } = this.player;
     /** @type {Offer | undefined} */
-    const offer = model.get("card")?.answer;
+    let offer = model.get("card")?.answer;
     if (!offer) return;
-    if (!this.element.parentElement) task.buttons.before(this.element);
+    const text = this.readCell?.(offer.cell) ?? offer.last_run;
+    if (text.trim() !== offer.last_run.trim()) offer = { ...offer, is_open: offer.has_lines, state: text.trim() ? offer.edited : offer.differs };
+    if (!this.element.parentElement) {
+      task.buttons.before(this.element);
+      document.addEventListener("k8sedu-edit", (event) => this.hearEdit(/** @type {CustomEvent} */ (event).detail), { signal: gone.signal });
+    }
     if (offer.source === this.offer?.source && offer.state === this.offer.state) return;
     this.offer = offer;
     this.button.textContent = offer.use;

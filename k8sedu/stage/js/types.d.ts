@@ -168,6 +168,7 @@ export interface Player {
   isShort: boolean;
   isTelephone: boolean;
   el: HTMLElement;
+  gone: AbortController;
   root: HTMLElement;
   picture: HTMLElement;
   main: HTMLElement;
