@@ -13,7 +13,8 @@ checks those with its other settings.
 
 import math
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
@@ -214,6 +215,19 @@ DIGITS = Limit("length of any other number, such as a seed", 100, "digits")
 
 LIMITS = tuple(value for value in tuple(globals().values()) if isinstance(value, Limit))
 """All limits, in the order of the documentation."""
+
+
+@contextmanager
+def lower_temporarily(values: Sequence[tuple[Limit, int]]) -> Iterator[None]:
+    """Give each limit at most its value during a block."""
+    usual_values = [(limit, limit.most) for limit, _ in values]
+    try:
+        for limit, most in values:
+            limit.most = min(limit.most, most)
+        yield
+    finally:
+        for limit, most in usual_values:
+            limit.most = most
 
 
 def shown(number: Any) -> str:

@@ -227,9 +227,9 @@ class Task:
             self._is_attempted = not lab.is_untouched and LabCards.of(lab).current.card is self.card
             self._check_when_seen()
 
-    def look(self) -> None:
-        """Check the task after an attempt, and show the verdict."""
-        self._is_attempted = True
+    def look(self, *, is_attempt: bool = True) -> None:
+        """Check the task, and show the verdict. Without an attempt, only a success is shown."""
+        self._is_attempted |= is_attempt
         self._check_when_seen()
 
     def reject(self, reason: str) -> None:

@@ -8,7 +8,14 @@ from k8sedu.homework.assignment.checking import Text, localize_label
 from k8sedu.homework.assignment.judging import Judge
 from k8sedu.homework.assignment.stills import as_html
 from k8sedu.homework.remarks import Kind, Remark
+from k8sedu.host.memory_guard import MemoryLimitError
 from k8sedu.language import Words
+from k8sedu.limits import MEMORY, WITHOUT_FRAMES, lower_temporarily
+
+TOO_LARGE = Words(
+    "This answer makes the run too large to check; use fewer lines or smaller numbers.",
+    "这个答案使运行的规模过大，无法检查；请减少命令或使用较小的数值。",
+)
 
 
 class JudgedBy(Judge):
@@ -17,6 +24,8 @@ class JudgedBy(Judge):
     draws_right_answers = False
     draws_in_notebook = True
     hint_needs_value = True
+    memory_mib = 512
+    """What a simulation may take. An answer can be a script of any size."""
 
     def __init__(
         self, find: Callable[[Any], Text | None], draw: Callable[[Any], Any] | None
@@ -27,16 +36,20 @@ class JudgedBy(Judge):
     def fault(self, value: Any) -> str:
         """Return the function's words, or those with which a model rejects the value."""
         try:
-            text = self._find(value)
+            with lower_temporarily([(MEMORY, self.memory_mib)]):
+                text = self._find(value)
         except K8sEduError as error:
-            return Remark(
-                Words(f"cannot run: {error}", f"无法运行：{error}").in_(), Kind.UNFORESEEN
-            )
+            # A student cannot follow the advice for those who call `simulate`.
+            is_too_large = isinstance(error, MemoryLimitError) or WITHOUT_FRAMES in str(error)
+            reason = TOO_LARGE.in_() if is_too_large else error
+            words = Words(f"cannot run: {reason}", f"无法运行：{reason}")
+            return Remark(words.in_(), Kind.UNFORESEEN)
         return "" if text is None else localize_label(text)
 
     def picture(self, value: Any) -> str:
         """Draw what the value does."""
-        return as_html(self._draw(value)) if self._draw else ""
+        with lower_temporarily([(MEMORY, self.memory_mib)]):
+            return as_html(self._draw(value)) if self._draw else ""
 
 
 def judged_by(

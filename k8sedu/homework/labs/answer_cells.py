@@ -79,11 +79,13 @@ class AnswerCells:
         # VS Code and Colab have their own ids, so the cell is recognized by its text.
         others = {key for name, key in self._keys.items() if name != cell} | {*self._variables}
         for age, (key, run) in enumerate(reversed(self._runs.items())):
+            if key in others:
+                continue
             is_assigned = assigns_variable(run.source, variable)
             # An answer without its variable has run just before its lab.
             is_pasted = age == 0 and bind_pasted_text(run.source, variable) != run.source
             is_new = self._keys.get(cell) is None or key == run.source
-            if key not in others and (is_assigned or is_pasted) and is_new:
+            if (is_assigned or is_pasted) and is_new:
                 self._keys[cell] = key
             if is_assigned or key == self._keys.get(cell):
                 return run
@@ -181,8 +183,9 @@ def _evaluate_cell(code: str, variable: str) -> tuple[Any, str]:
 
 
 def _describe_error(error: BaseException) -> str:
-    reason = error.msg if isinstance(error, SyntaxError) else str(error)
-    return f"{type(error).__name__}: {reason[:100]}".removesuffix(": ")
+    if isinstance(error, SyntaxError):  # its subclasses have names such as _IncompleteInputError
+        return f"SyntaxError: {error.msg.partition(' (detected')[0]}"
+    return f"{type(error).__name__}: {str(error)[:100]}".removesuffix(": ")
 
 
 def _is_blank(answer: Any) -> bool:

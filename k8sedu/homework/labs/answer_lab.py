@@ -18,6 +18,7 @@ from k8sedu.homework.assignment.pasted_answers import assigns_variable
 from k8sedu.homework.assignment.values import write_assignment
 from k8sedu.homework.labs.answer_cells import ANSWER_CELLS
 from k8sedu.homework.labs.scripts import (
+    FAILURE,
     Script,
     ScriptError,
     describe_failure,
@@ -218,10 +219,12 @@ class AnswerLab:
 
     def _compare_answer(self, design: Design) -> str:
         """Return the sentence on how the answer cell relates to the lab's design."""
+        value = ANSWER_CELLS.read(self._cell, self._variable)
         try:
-            answer = self._question.read_design(ANSWER_CELLS.read(self._cell, self._variable))
+            answer = self._question.read_design(value)
         except K8sEduError as error:
-            return say(*BROKEN, error=str(error)).in_()
+            has_failed = isinstance(value, dict) and FAILURE in value
+            return str(error) if has_failed else say(*BROKEN, error=str(error)).in_()
         if self._refused and answer.lines and answer == self._refused[0]:
             return say(*BROKEN, error=self._refused[1]).in_()
         if failure := self._describe_late_failure():

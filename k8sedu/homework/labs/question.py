@@ -21,12 +21,11 @@ from k8sedu.homework.assignment.checking import (
     localize_label,
 )
 from k8sedu.homework.assignment.judging import Judge, shown
-from k8sedu.homework.assignment.own_judges import JudgedBy
+from k8sedu.homework.assignment.own_judges import TOO_LARGE, JudgedBy
 from k8sedu.homework.labs.answer_cells import ANSWER_CELLS
 from k8sedu.homework.labs.scripts import Script, ScriptError, drop_trial, read_script
 from k8sedu.homework.labs.sizes import (
     COPIED_LINES,
-    TOO_LARGE,
     RunSizeError,
     check_line_count,
     check_text_size,
@@ -35,7 +34,7 @@ from k8sedu.homework.labs.sizes import (
 )
 from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.language import COMMA, Words, duration, say
-from k8sedu.limits import ANSWER_LINES, LimitError
+from k8sedu.limits import ANSWER_LINES, MEMORY, LimitError
 from k8sedu.puzzles.designs import Design, build_design, check_beginning, is_among
 from k8sedu.puzzles.puzzle import Puzzle
 from k8sedu.puzzles.verdicts import PuzzleVerdict
@@ -267,6 +266,7 @@ class _LabJudge(JudgedBy):
     """Reads an answer, and then applies one of the author's functions or judges."""
 
     is_final = True
+    memory_mib = MEMORY.most  # the question limits its runs by their own size
 
     def __init__(self, question: LabQuestion, expected: Judge | Callable[[Any], Any]) -> None:
         if not (isinstance(expected, Judge) or callable(expected)):

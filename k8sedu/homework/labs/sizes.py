@@ -5,12 +5,13 @@ class has many answers, and one short line can ask for a huge run, so their limi
 """
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 
 from k8sedu import limits
+from k8sedu.homework.assignment.own_judges import TOO_LARGE
 from k8sedu.homework.labs.scripts import ScriptError
 from k8sedu.host.endless_loops import TooLongError
-from k8sedu.language import Words, plural, say
+from k8sedu.language import plural, say
 from k8sedu.sim.grammar import split_script
 
 SHARES = (
@@ -25,10 +26,6 @@ SHARES = (
 """A general limit, with its value for each of the `ANSWER_STEPS`."""
 COPIED_LINES = 1_000
 """What a lab copies also has lines that do not count: its start, experiments, and a trial."""
-TOO_LARGE = Words(
-    "This script makes the run too large to check; use fewer lines or smaller numbers.",
-    "这个脚本使运行的规模过大，无法检查；请减少命令或使用较小的数值。",
-)
 
 
 class RunSizeError(ScriptError):
@@ -56,14 +53,7 @@ def refuse_large_runs() -> Iterator[None]:
         raise RunSizeError(TOO_LARGE.in_()) from None
 
 
-@contextmanager
-def lower_limits(factor: float) -> Iterator[None]:
-    """Apply `SHARES`, times a factor, to the runs in this block."""
-    usual_values = [limit.most for limit, _ in SHARES]
-    try:
-        for limit, share in SHARES:
-            limit.most = min(limit.most, round(share * factor * limits.ANSWER_STEPS.most))
-        yield
-    finally:
-        for (limit, _), most in zip(SHARES, usual_values, strict=True):
-            limit.most = most
+def lower_limits(factor: float) -> AbstractContextManager[None]:
+    """Return a context that applies `SHARES`, times a factor, to its runs."""
+    steps = factor * limits.ANSWER_STEPS.most
+    return limits.lower_temporarily([(limit, round(share * steps)) for limit, share in SHARES])

@@ -5,8 +5,8 @@ import { recall, remember } from "./memory.js";
 import { h } from "./parts.js";
 
 const VISIT_WORDS = {
-  shown: ["This comes from a shared link. Your own work is kept.", "这些内容来自分享的链接。你自己的内容仍然保留着。"],
-  continued: ["You are continuing from a shared link. Your earlier work is kept.", "你正在分享的链接的基础上继续。你之前的内容仍然保留着。"],
+  shown: ["This comes from a shared link. Your own work is kept.", "这些内容来自分享的链接。你自己的内容已保留。"],
+  continued: ["You are continuing from a shared link. Your earlier work is kept.", "你正在接着分享链接中的内容操作。你之前的内容已保留。"],
   leave: ["Back to my own work", "回到我自己的内容"],
 };
 

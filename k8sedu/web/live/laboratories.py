@@ -228,9 +228,10 @@ class PageLabs:
             from k8sedu.web.live.tasks import pose_beside
 
             with self.opened[key].hold_sync():
-                first, *_ = pose_beside(self.opened[key], task_setup["tasks"], task_setup["lesson"])
-                if is_attempted:
-                    first.look()  # check the task and show the verdict
+                tasks = pose_beside(self.opened[key], task_setup["tasks"], task_setup["lesson"])
+                # The page must learn of every task that a link has solved before the reader acts.
+                for task in tasks if is_attempted else ():
+                    task.look(is_attempt=task is tasks[0])
 
     def _send_state(self, key: str, *names: str) -> None:
         self._send_to_page(key, "state", {name: getattr(self.opened[key], name) for name in names})

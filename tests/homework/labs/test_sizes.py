@@ -4,8 +4,8 @@ import pytest
 from support.puzzle_beds import make_sale, make_service_rush
 
 from k8sedu import limits, raft, service
-from k8sedu.homework import LabQuestion
-from k8sedu.homework.labs.sizes import TOO_LARGE
+from k8sedu.homework import LabQuestion, judged_by
+from k8sedu.homework.assignment.own_judges import TOO_LARGE
 from k8sedu.homework.reports import feedback
 from tests.homework.conftest import from_text, grade_answers
 from tests.homework.labs.test_question import PUZZLE, open_with
@@ -60,6 +60,14 @@ def test_the_feedback_has_the_same_sentence() -> None:
     result = grade_answers(assignment, {"q1": "design = 'scale 4\\n' * 20_000"})
     page = feedback.page(assignment, result)
     assert (result.points, TOO_LONG in page, "frames=False" in page) == (0, True, False)
+
+
+def test_a_script_without_a_lab_is_limited_too() -> None:
+    """Earlier editions of `core` simulate an answer in a judge of their own."""
+    judge = judged_by(lambda script: raft.simulate(script, duration="2s") and None)
+    judge.memory_mib = 20
+    assert judge.fault("at 500ms timeout n2\n" * 2_000) == f"cannot run: {TOO_LARGE.en}"
+    assert judge.fault("at 500ms timeout n2") == ""
 
 
 def test_an_author_can_ask_for_more() -> None:
