@@ -16,15 +16,28 @@ from typing import NamedTuple
 from k8sedu.homework.marking.late import PENALTY
 from k8sedu.homework.marking.manual_points import BONUS_REASON, REASON
 from k8sedu.homework.marking.results import Result
+from k8sedu.homework.record import not_counted
 from k8sedu.homework.record.facts import WHOLE_CLASS, Decision, Verdict
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports.export import comment, format_scores, list_comments
+from k8sedu.language import Words
 
 _TOKEN = re.compile(r"(?P<tag></?[A-Za-z][^<>]*>)|&#?\w+;|.", re.DOTALL)
 """Matches a tag, an entity or a character."""
 _LINE_BREAK = re.compile(r"</?(?:p|br|div|li|h\d|td)\b", re.IGNORECASE)
 _NUMBER = r"[-+]?\d+(?:\.\d+)?"
 _DELAY = rf"{_NUMBER}\s*(?:minutes?|hours|分钟|小时)"
+_FILE = r"[^;\n]*?(?:\.ipynb|_assignsubmission_file)(?:\s+\([\d\s:-]+\))?"
+_DERIVED_NOTES: dict[Words, tuple[str, ...]] = {
+    PENALTY: (_DELAY, r"\d+%"),
+    not_counted.EARLIER_WORK: (),
+    not_counted.BORROWED: (),
+    not_counted.REPLACED: (_FILE,),
+    not_counted.WITHDRAWN: (_FILE,),
+    not_counted.UNUSED_FILE: (_FILE,),
+    not_counted.MISSING_QUESTION: (r"[\w., -]+?",),
+}
+"""The notes that the record does not store, each with the patterns for its values."""
 
 
 class Past(NamedTuple):
@@ -124,7 +137,11 @@ def _match_sentence(past: Past) -> str:
             rf"(?:{known_sentence})(?=\s*(?:;|\n|$))",
             *(_fill_template(words, name, _NUMBER, reason) for words in REASON),
             *(_fill_template(words, _NUMBER, reason) for words in BONUS_REASON),
-            *(_fill_template(words, _DELAY, r"\d+%") for words in PENALTY),
+            *(
+                _fill_template(text, *values)
+                for words, values in _DERIVED_NOTES.items()
+                for text in words
+            ),
             rf"{name}:\s+(?:{known_reason})",
             known_sentence,
         ]

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from k8sedu.homework.marking.results import HandMark, Late
+from k8sedu.homework.record.not_counted import REPLACED, WITHDRAWN
 from k8sedu.homework.reports import sheets
 from k8sedu.homework.reports.comments import Past, update_comment, update_paragraph
 from k8sedu.homework.reports.export import comment
@@ -54,6 +55,7 @@ def test_only_our_line_changes(template, language):
         (f"{OLD} is what I guess", f"{OLD} is what I guess\n<p>{NEW}</p>"),
         (f"<p>{OLD}; Submitted 0.0 hours late: 90% of the points count.</p>", f"<p>{NEW}</p>"),
         (f"{OLD}; q1: points set by hand to 5: forgotten\nSee me.", f"{NEW}\nSee me."),
+        (f"{OLD}; {WITHDRAWN.en.format('my work.ipynb')}; {REPLACED.zh.format('a.ipynb')}", NEW),
         ("<b>q1: 5/10</b>, q2: 0/4", f"<b>{NEW}</b>"),
     ],
 )
