@@ -3,17 +3,20 @@
 Only the solutions of the course's own assignments are public. A student who matches an instructor's
 private solution has most likely found the natural answer.
 
-The comparison is stricter than that of `reports.similarity`, because a match holds a grade back. It
-ignores layout, comments and the names of variables, and nothing else.
+The comparison is stricter than that of `reports.similarity`, because a match holds a grade back.
+Independent answers often have nearly the solution's structure, but with other names. So a copy
+either keeps the names and may be edited, or has new names and is otherwise the same. Layout and
+comments never matter.
 
-Left out: a solution that was rewritten, and results that were computed at home and typed in.
+Left out: a solution that was both renamed and edited, and results that were computed at home.
 """
 
 import builtins
 import io
 import keyword
 import tokenize
-from collections.abc import Iterable, Iterator, Sequence
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from difflib import SequenceMatcher
 from functools import lru_cache
@@ -31,11 +34,11 @@ from k8sedu.homework.submissions.sources import list_built_in_assignments
 MIN_LINES = 9
 """The number of copied lines that are evidence. It allows for one edited line in ten."""
 MIN_SHARE = 0.85
-"""The share of a solution's tokens that a copy has."""
+"""The share of a solution's tokens that an edited copy has."""
 SHORT_RUN = 8
-"""A token counts as copied if it is in a common sequence of this length."""
-LONG_RUN = 50
-"""A common sequence of this length counts even if the rest of the answer differs."""
+"""In an edited copy, a token counts if it is in a common sequence of this length."""
+LONG_RUN = 70
+"""A common sequence of this length counts even with other names, or if the rest differs."""
 MIN_RESEMBLANCE = 0.7
 """A solution that is this similar to a public one is based on it."""
 MIN_PUBLIC_LENGTH = 100
@@ -51,10 +54,11 @@ LAYOUT = frozenset(("(", ")", ",", ""))
 
 
 class Token(NamedTuple):
-    """A word or a sign of a program, in a form that renaming and formatting do not change."""
+    """A word or a sign of a program, in a form that formatting does not change."""
 
     text: str
     line: int
+    is_variable: bool
 
 
 def flag_copies(assignment: Assignment, submitted: Notebook, result: Result) -> Iterator[Remark]:
@@ -92,15 +96,15 @@ def find_copied_questions(assignment: Assignment, sources: Sequence[str]) -> tup
     solutions = _list_public_solutions(assignment.notebook.cells)
     if not solutions:
         return ()
-    pieces = (code for source in sources for code in (source, *packed_code(source)))
-    program = "".join(_join_tokens(_read_tokens(code)) for code in pieces)
-    copied_lines = {
-        cell: max(_count_copied_lines(version, program) for version in versions)
-        for cell, versions in solutions.items()
-    }
-    copied = tuple(dict.fromkeys(cell.question for cell, count in copied_lines.items() if count))
-    is_complete = len(copied) > 1 and set(copied) == {cell.question for cell in solutions}
-    return copied if is_complete or sum(copied_lines.values()) >= MIN_LINES else ()
+    programs = [_read_tokens(code) for source in sources for code in (source, *packed_code(source))]
+    edited = _count_copied_lines(solutions, programs, _keep_name, SHORT_RUN)
+    renamed = _count_copied_lines(solutions, programs, _drop_name, LONG_RUN)
+    matches = edited | renamed
+    if len(matches) > 1 and matches.keys() == {cell.question for cell in solutions}:
+        return tuple(sorted(matches))
+    # With other names, several short matches are likely to be the natural answers.
+    long_matches = {question for question, count in renamed.items() if count >= MIN_LINES}
+    return tuple(sorted(long_matches.union(edited if edited.total() >= MIN_LINES else ())))
 
 
 @lru_cache(maxsize=4)  # the whole class shares one assignment
@@ -133,34 +137,54 @@ def _extract_solution(cell: Cell) -> str:
     return nb.inside_region(cell.source, SOLUTION) if SOLUTION.begin in cell.source else cell.source
 
 
-def _count_copied_lines(solution: Sequence[Token], program: str) -> float:
-    """Return how many lines of a solution a program has, unless that may be by chance."""
-    if not solution:
-        return 0
-    share = _measure_share(solution, program, min(SHORT_RUN, len(solution)))
-    if share < MIN_SHARE:
-        share = _measure_share(solution, program, LONG_RUN)
-    return share * len({token.line for token in solution})
+def _keep_name(token: Token) -> str:
+    return token.text
 
 
-def _measure_share(solution: Sequence[Token], program: str, length: int) -> float:
-    """Return the share of a solution's tokens that are in a common sequence of this length."""
+def _drop_name(token: Token) -> str:
+    return "v" if token.is_variable else token.text
+
+
+def _count_copied_lines(
+    solutions: Mapping[Cell, Sequence[Sequence[Token]]],
+    programs: Sequence[Sequence[Token]],
+    spell: Callable[[Token], str],
+    run_length: int,
+) -> Counter[str]:
+    """Return question → how many lines of its solution the programs have, if they have any."""
+    text = "".join(_join_words(list(map(spell, program))) for program in programs)
+
+    def count_lines(solution: Sequence[Token]) -> int:
+        words = list(map(spell, solution))
+        share = _measure_share(words, text, min(run_length, len(words)))
+        if share < MIN_SHARE:
+            share = _measure_share(words, text, LONG_RUN)
+        return round(share * len({token.line for token in solution}))
+
+    counts: Counter[str] = Counter()
+    for cell, versions in solutions.items():
+        counts[cell.question] += max(map(count_lines, filter(None, versions)), default=0)
+    return +counts
+
+
+def _measure_share(words: Sequence[str], text: str, length: int) -> float:
+    """Return the share of the words that are in a common sequence of this length."""
     covered: set[int] = set()
-    for start in range(len(solution) - length + 1):
-        if _join_tokens(solution[start : start + length]) in program:
+    for start in range(len(words) - length + 1):
+        if _join_words(words[start : start + length]) in text:
             covered.update(range(start, start + length))
-    return len(covered) / len(solution)
+    return len(covered) / len(words)
 
 
-def _join_tokens(tokens: Sequence[Token]) -> str:
-    """Return one token in each line, so that a search for a text finds only whole tokens."""
-    return "\n" + "".join(f"{token.text}\n" for token in tokens)
+def _join_words(words: Sequence[str]) -> str:
+    """Return one word in each line, so that a search for a text finds only whole words."""
+    return "\n" + "".join(f"{word}\n" for word in words)
 
 
 def _read_tokens(code: str) -> list[Token]:
     """Return the tokens of a piece of code, up to its first syntax error.
 
-    >>> [token.text for token in _read_tokens("  best = max(votes.count('n1'), 2)  # why")]
+    >>> list(map(_drop_name, _read_tokens("  best = max(votes.count('n1'), 2)  # why")))
     ['v', '=', 'max', 'v', '.', 'count', 'n1', '2']
     """
     # A solution is a part of a cell, whose indentation need not be valid on its own.
@@ -170,8 +194,7 @@ def _read_tokens(code: str) -> list[Token]:
         for token in tokenize.generate_tokens(io.StringIO(unindented).readline):
             is_attribute = bool(tokens) and tokens[-1].text == "."
             text = " ".join(token.string.strip("\"'").replace(r"\n", " ").split())
-            if token.type == tokenize.NAME and text not in FIXED_NAMES and not is_attribute:
-                text = "v"
+            is_variable = token.type == tokenize.NAME and not (is_attribute or text in FIXED_NAMES)
             if text not in LAYOUT and token.type not in (tokenize.COMMENT, tokenize.FSTRING_START):
-                tokens.append(Token(text, token.start[0]))
+                tokens.append(Token(text, token.start[0], is_variable))
     return tokens

@@ -33,6 +33,21 @@ def numbers(lines):
             del keys[words[1]]
     return keys
 """
+SIMILAR_NUMBERS = """
+def numbers(lines):
+    rev, keys = 1, {}
+    for line in lines:
+        op, key, *rest = line.split()
+        if op == "put":
+            rev += 1
+            create, _, version = keys.get(key, [rev, 0, 0])
+            keys[key] = [create, rev, version + 1]
+        elif op == "delete" and key in keys:
+            rev += 1
+            del keys[key]
+    return keys
+"""
+"""The natural answer has nearly the structure of the solution."""
 SUMS = """
 # Sums
 
@@ -95,6 +110,7 @@ def test_an_independent_answer_and_a_short_one_are_not():
     etcd = load(find("etcd"))
     solutions = read_solutions(etcd)
     assert not find_copied_questions(etcd, [OWN_NUMBERS, solutions["q4a"], solutions["q5"]])
+    assert not find_copied_questions(etcd, [SIMILAR_NUMBERS, solutions["q2a"], solutions["q2b"]])
     assert not find_copied_questions(part_of(etcd, ["q5"]), [solutions["q5"]])
 
 
@@ -106,9 +122,18 @@ def test_short_answers_are_evidence_if_every_question_matches():
     assert not find_copied_questions(part, solutions[1:])
 
 
+def test_several_short_answers_add_up_only_with_the_same_names():
+    """With other names, they are likely to be the natural answers."""
+    core = load(find("core"))
+    solutions = [read_solutions(core)[name] for name in ("q5a", "q5b")]
+    assert find_copied_questions(core, solutions) == ("q5a", "q5b")
+    renamed = [re.sub(r"\b(own|taint|key|value)\b", r"my_\1", code) for code in solutions]
+    assert not find_copied_questions(core, renamed)
+
+
 def test_a_variant_has_two_public_solutions():
     """A student can copy the original, or create the variant. Its file name does not matter."""
-    text = nb.to_text(make_variant("raft", seed="fall").data)
+    text = make_variant("raft", seed="fall").notebook.content.decode()
     variant = assemble(nb.parse(text.encode(), name="renamed.ipynb"))
     for source in (variant, load(find("raft"))):
         assert "q2" in find_copied_questions(variant, [read_solutions(source)["q2"]])
