@@ -21,7 +21,7 @@ import pytest
 from browser.chromium import PATIENCE_MS, starts_answering
 from support.needs import has_sandbox, path_of
 
-from k8sedu.homework.submissions.sources import find
+from k8sedu.homework.submissions.sources import list_variants
 
 pytestmark = pytest.mark.needs("jupyterhub")
 
@@ -189,7 +189,7 @@ def test_homework_goes_out_and_back(campus: Campus) -> None:
     notebook = json.loads(file.read_text(encoding="utf-8"))
     assert notebook["metadata"]["k8sedu"]["homework"]["student"] == USER
     (cell,) = (each for each in notebook["cells"] if "def numbers(" in "".join(each["source"]))
-    solutions = json.loads(find("etcd").read_text(encoding="utf-8"))["cells"]
+    solutions = list_variants("etcd", "en")[0].data["cells"]
     (solution,) = (each for each in solutions if "def numbers(" in "".join(each["source"]))
     cell["source"] = solution["source"]
     file.write_text(json.dumps(notebook), encoding="utf-8")

@@ -26,6 +26,7 @@ from support.needs import has_sandbox
 
 from k8sedu.cli import main
 from k8sedu.homework.submissions.platforms import sender
+from k8sedu.homework.submissions.sources import list_variants
 
 MARKS = {"Ada Lovelace": 36, "王小明": 34, "Jürgen Müller": 28}
 """The points of each student in automatic checks; one more student submits nothing."""
@@ -53,14 +54,13 @@ def answered(place: Path, answers: Mapping[str, str]) -> bytes:
 
 
 @pytest.fixture
-def term(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, etcd_class: Any) -> Callable[..., str]:
+def term(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., str]:
     """Release to the students in a class list, submit through a platform, collect its archive, and
     grade.
     """
     monkeypatch.chdir(tmp_path)
-    reference = {
-        name: text for name, text in etcd_class.reference.items() if not name.endswith("-why")
-    }
+    (variant,) = list_variants("etcd", "en")
+    reference = {cell.grade_id: cell.source for cell in variant.cells if cell.is_answer}
 
     def run(
         listed: str,
@@ -87,7 +87,7 @@ def term(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, etcd_class: Any) -> Ca
         assert " -o etcd.csv" in told
         assert "look at" not in told
         rule = ("--due", "2026-12-01 18:00", "--zone", "Europe/Berlin", "--late-per-day", 50)
-        return told + call(
+        told += call(
             "grade",
             "submissions",
             "--students",
@@ -99,6 +99,9 @@ def term(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, etcd_class: Any) -> Ca
             *rule,
             *SANDBOX,
         )
+        # These students have answered with the instructor's solutions.
+        call("manual", "settle", "etcd.csv", "--kind", "copy", "--as-is")
+        return told
 
     return run
 
@@ -409,8 +412,7 @@ def test_gradescope(term: Callable[..., str], tmp_path: Path) -> None:
         "王小明": 34,
         "Jürgen Müller": 14,
     }
-    newer = machine.result(
-        notebooks["王小明"].replace(b"watch_from = 1", b"watch_from = given['q5']['listed_at'] + 1")
-    )
-    assert newer["score"] == 36
+    student = json.loads(notebooks["王小明"])["metadata"]["k8sedu"]["homework"]["student"]
+    own_work = {"q5": "watch_from = given['q5']['listed_at'] + 1"}
+    assert machine.result(answered(Path("release", student, "etcd.ipynb"), own_work))["score"] == 2
     assert "bubblewrap" in (machine.folder / "installed").read_text()
