@@ -145,7 +145,7 @@ def test_use_as_my_answer_writes_the_cell(server: tuple[Lab, Any]) -> None:
     button = page.get_by_role("button", name="Use as my answer")
     for text, in_check, in_lab in (
         ("at 300ms timeout n1", "does not reach this goal", "not your answer yet"),
-        ("script = ('", "stops with an error", "Your answer cannot run"),
+        ("script = ('", "stops with an error", "The answer cell stops with an error"),
         ("", "is not answered yet", "not your answer yet"),
     ):
         page.evaluate(f"(text) => {CELL.format('q1')}.model.sharedModel.setSource(text)", text)
