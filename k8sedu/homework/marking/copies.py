@@ -22,6 +22,7 @@ from difflib import SequenceMatcher
 from functools import lru_cache
 from typing import NamedTuple
 
+from k8sedu.course.reader.copies import LessonsError
 from k8sedu.homework.answers.packed_code import packed_code
 from k8sedu.homework.answers.unanswered import list_changed_cells
 from k8sedu.homework.assignment import notebook as nb
@@ -113,7 +114,11 @@ def _list_public_solutions(cells: tuple[Cell, ...]) -> dict[Cell, list[list[Toke
     Its own version counts as public, too, because any student can create the variants.
     """
     answers = [cell for cell in cells if cell.is_answer]
-    for path in list_built_in_assignments().values():
+    try:
+        paths = list_built_in_assignments().values()
+    except LessonsError:  # Gradescope's autograder leaves them out, where answers could read them
+        return {}
+    for path in paths:
         public = {cell.grade_id: cell for cell in nb.read(path).cells if cell.is_answer}
         if any(_is_based_on(cell, public.get(cell.grade_id)) for cell in answers):
             return {
