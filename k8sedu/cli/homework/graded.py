@@ -65,7 +65,8 @@ def open_results(
 
     Args:
         grades: the table of `grade`.
-        must_be_finished: raise an error if a run of `grade` has not finished.
+        must_be_finished: raise an error if a run of `grade` has not finished, or the assignment
+            has changed since.
         with_answers: also mention unsettled grades, and answers that nobody has graded yet.
     """
     from k8sedu.homework.marking import input_files, unfinished
@@ -75,10 +76,12 @@ def open_results(
     results = store.latest()
     outputs().keeps(input_files.paths(store), input_files.digests(store, results))
     problem = unfinished.interruption(store, results)
-    if problem and must_be_finished:
-        raise click.ClickException(one_line(f"{problem}, or use --unfinished"))
-    notes = [problem or unfinished.describe_stale_results(store, results, grades)]
-    notes.append(input_files.describe_edited_notebook(store))
+    edit = input_files.describe_edited_notebook(store)
+    # Only the class's own release could apply the edit to the grades of an earlier one.
+    obstacle = problem or (edit if store.facts.holds_doubts else "")
+    if obstacle and must_be_finished:
+        raise click.ClickException(one_line(f"{obstacle}, or use --unfinished"))
+    notes = [problem or unfinished.describe_stale_results(store, results, grades), edit]
     if with_answers:
         notes += unfinished.describe_ungraded(results)
         notes.append(explain_foreign_table(grades, store))

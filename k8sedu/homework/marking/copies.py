@@ -28,6 +28,7 @@ from k8sedu.homework.answers.unanswered import list_changed_cells
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.notebook import HIDDEN, REGIONS, SOLUTION, Cell, Notebook
+from k8sedu.homework.assignment.variants import is_variant
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.submissions.sources import list_built_in_assignments
@@ -94,7 +95,9 @@ def find_copied_questions(assignment: Assignment, sources: Sequence[str]) -> tup
     """Return the questions whose public solutions are in this code, if together they are evidence:
     about ten lines, or a match for each of several questions.
     """
-    solutions = _list_public_solutions(assignment.notebook.cells)
+    solutions = _list_public_solutions(
+        assignment.notebook.cells, is_public=is_variant(assignment.notebook)
+    )
     if not solutions:
         return ()
     programs = [_read_tokens(code) for source in sources for code in (source, *packed_code(source))]
@@ -109,25 +112,32 @@ def find_copied_questions(assignment: Assignment, sources: Sequence[str]) -> tup
 
 
 @lru_cache(maxsize=4)  # the whole class shares one assignment
-def _list_public_solutions(cells: tuple[Cell, ...]) -> dict[Cell, list[list[Token]]]:
+def _list_public_solutions(
+    cells: tuple[Cell, ...], *, is_public: bool
+) -> dict[Cell, list[list[Token]]]:
     """Return the versions of each solution, if the assignment is based on one of the course's own.
     Its own version counts as public, too, because any student can create the variants.
     """
     answers = [cell for cell in cells if cell.is_answer]
-    try:
-        paths = list_built_in_assignments().values()
-    except LessonsError:  # Gradescope's autograder leaves them out, where answers could read them
+    originals = _find_original_answers(answers)
+    if not (originals or is_public):
         return {}
-    for path in paths:
-        public = {cell.grade_id: cell for cell in nb.read(path).cells if cell.is_answer}
-        if any(_is_based_on(cell, public.get(cell.grade_id)) for cell in answers):
-            return {
-                cell: [
-                    _read_tokens(_extract_solution(version))
-                    for version in (cell, public.get(cell.grade_id, cell))
-                ]
-                for cell in answers
-            }
+    return {
+        cell: [
+            _read_tokens(_extract_solution(version))
+            for version in (cell, originals.get(cell.grade_id, cell))
+        ]
+        for cell in answers
+    }
+
+
+def _find_original_answers(answers: Sequence[Cell]) -> dict[str, Cell]:
+    """Return the answer cells of the course's assignment on which these are based, if any."""
+    with suppress(LessonsError):  # Gradescope's autograder lacks them, so that no answer reads them
+        for path in list_built_in_assignments().values():
+            public = {cell.grade_id: cell for cell in nb.read(path).cells if cell.is_answer}
+            if any(_is_based_on(cell, public.get(cell.grade_id)) for cell in answers):
+                return public
     return {}
 
 

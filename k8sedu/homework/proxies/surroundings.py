@@ -107,6 +107,11 @@ class Surroundings:
     def __init__(self, link: Link, names: Mapping[str, Any], given: Iterable[str]) -> None:
         self.link = link
         self._given_files = frozenset(given)
+        self._given_folders = {
+            name: {folder.as_posix() for folder in PurePath(name).parents[:-1]}
+            for name in self._given_files
+        }
+        """A file of the assignment → the subfolders that contain it."""
         self.names = _Globals(names)
         self._fallback = _Fallback(vars(builtins))
         self.names.link = self._fallback.link = link
@@ -327,15 +332,17 @@ class Surroundings:
         self._send_files(arguments)
 
     def _send_files(self, arguments: tuple[Any, ...]) -> None:
-        """Send the test's files, if a call or the notebook names them."""
+        """Send the test's files, if a call or the notebook names them or their folder."""
         lists = (argument for argument in arguments if type(argument) in (list, tuple))
         items = (item for items in lists for item in items[: companion_files.FILES_MAX])
-        paths = (
-            argument
+        paths = {
+            str(argument)
             for argument in (*arguments, *items)
             if type(argument) is str or issubclass(type(argument), PurePath)
-        )
-        file_names = {name for name in map(str, paths) if _is_file_name(name)}
+        }
+        folders = {path.removeprefix("./").rstrip("/") for path in paths}
+        in_folders = {name for name, parents in self._given_folders.items() if parents & folders}
+        file_names = in_folders.union(filter(_is_file_name, paths))
         for name in sorted(file_names.union(self._live.inputs if self._live else ())):
             content = _read_file(name)
             if content != self._files.setdefault(name, None):

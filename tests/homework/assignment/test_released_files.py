@@ -231,6 +231,17 @@ def test_a_hidden_test_may_pass_a_list_of_files() -> None:
     assert grade_answers(load(path), {}).raw == 4
 
 
+def test_a_hidden_test_may_pass_a_folder() -> None:
+    """The function gets the files in it, which students do not get."""
+    write({"storms/may/first.txt": "40 2"})
+    path = draft(
+        solution="name = next(Path(name).rglob('*.*')) if Path(name).is_dir() else name",
+        hidden='check("storms", lambda: total("storms/may/"), 42)',
+    )
+    assert list(list_released_files(load(path))) == [RAIN]
+    assert grade_answers(load(path), {}).raw == 4
+
+
 def test_the_check_has_only_the_students_files() -> None:
     """A visible test reads a file that the grader has, and students do not."""
     draft(test='open("units.txt").close()', text=declare("hidden_files", "units.txt"))

@@ -3,12 +3,15 @@
 import ast
 import base64
 import re
+from unittest.mock import Mock
 
 import pytest
 
+from k8sedu.course.reader.copies import LessonsError
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import assemble, load
 from k8sedu.homework.assignment.parts import part_of
+from k8sedu.homework.marking import copies
 from k8sedu.homework.marking.copies import find_copied_questions, flag_copies
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.remarks import Kind
@@ -137,6 +140,15 @@ def test_a_variant_has_two_public_solutions():
     variant = assemble(nb.parse(text.encode(), name="renamed.ipynb"))
     for source in (variant, load(find("raft"))):
         assert "q2" in find_copied_questions(variant, [read_solutions(source)["q2"]])
+
+
+def test_a_variant_is_compared_without_the_package(monkeypatch):
+    """Gradescope's autograder has only the class's own edition."""
+    variant = assemble(make_variant("write_raft", seed="gradescope").notebook)
+    monkeypatch.setattr(copies, "list_built_in_assignments", Mock(side_effect=LessonsError))
+    copies._list_public_solutions.cache_clear()
+    assert find_copied_questions(variant, list(read_solutions(variant).values())) == ("q1", "q2")
+    copies._list_public_solutions.cache_clear()
 
 
 def test_an_instructors_own_solution_is_not_public():

@@ -235,11 +235,11 @@ def test_a_bonus_without_a_submission_leaves_no_stale_grade():
 
 
 def test_a_weekly_part_follows_its_corrected_whole():
-    """The export mentions the correction, and `grade` applies it without the download."""
+    """The export waits for the correction, and `grade` applies it without the download."""
     call("release quorum.ipynb --question 1 --student s1 -o week")
     notebook = Path("week/s1/quorum-q1.ipynb")
     notebook.write_text(notebook.read_text().replace("raise NotImplementedError()", ONLY_ODD))
     grade("week -o week.csv")
     write_assignment(is_lenient=True)
-    assert "has changed since it was graded" in call("export canvas week.csv")
+    assert "has changed since it was graded" in call("export canvas week.csv", 1)
     assert "s1 (0 → 10)" in grade("-o week.csv")
