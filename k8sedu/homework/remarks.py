@@ -49,7 +49,10 @@ class Kind(StrEnum):
     COPY = auto()
     """The answers may come from the solutions, or from the model that checks them."""
     UNUSED_FILE = auto()
+    OTHER_FILES = auto()
+    """Files beside the notebook may have answers."""
     MISSING_QUESTION = auto()
+    BROKEN_TEST = auto()
     DIFFERS_AT_HOME = auto()
     """The same code may pass on the student's own machine."""
     INHERITED_TIME = auto()

@@ -124,6 +124,8 @@ def command(
         raise click.ClickException(
             f"nothing was exported; first settle the grades of {unsettled_names}"
         )
+    if not options["unfinished"]:
+        _expect_no_stray_notebook(store, roster)
     results, recall = _use_listed_ids(store, settled_results, roster)
     export.expect_written_points(results, open_as_zero=options["open_as_zero"])
     results = _drop_pending_students(results, roster if students else (), store)
@@ -199,6 +201,29 @@ def _separate_unsettled(
     unsettled = {*ungraded, *(grade.result.student for grade in grades if grade.result.unsettled)}
     settled = [result for result in results if result.student not in unsettled]
     return settled, format_students(unsettled.union(newcomers))
+
+
+def _expect_no_stray_notebook(store: Store, roster: Sequence[Student]) -> None:
+    """Raise an error if a notebook that was graded without a class list may be any student's."""
+    from k8sedu.homework.marking.unfinished import format_students
+    from k8sedu.homework.reports.export import map_to_listed_ids
+    from k8sedu.homework.submissions.students import EVERYONE
+
+    if store.students() or not store.facts.holds_doubts:
+        return
+    grades = store.grades()
+    listed = map_to_listed_ids([grade.result for grade in grades], roster, ())
+    anonymous = {
+        grade.result.student
+        for grade in grades
+        if grade.attempt and grade.attempt.owner.student in ("", EVERYONE)
+    }
+    if strays := anonymous.difference(listed):
+        raise click.ClickException(
+            f"nothing was exported, because the files of {format_students(strays)} match no listed"
+            " student; rename them to the students' ids and grade their folder again, or leave them"
+            " out with --unfinished"
+        )
 
 
 def _use_listed_ids(
@@ -449,8 +474,9 @@ def _fill_platform_table(
             f" {', '.join(capped_students)}",
             err=True,
         )
-    if count := sheets.count_replaced(sheet, results, column):
-        note(f"importing this file changes {plural(count, 'existing grade')} in {form.title()}")
+    if replaced := sheets.list_replaced(sheet, results, column):
+        existing = plural(len(replaced), "existing grade")
+        note(f"importing this file changes {existing} in {form.title()}: {', '.join(replaced)}")
     excused = sheets.list_excused_students(sheet, results, column)
     for name, entry in excused.items():
         click.echo(

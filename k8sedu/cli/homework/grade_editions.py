@@ -1,5 +1,6 @@
 """Choose the instructor's notebooks with which `k8sedu homework grade` grades a class."""
 
+import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -113,6 +114,8 @@ def _load_current_version(
     assignment, correction = apply_corrections(
         assignment, Path(source or path), store.folder, owners
     )
+    if unapplied := input_files.describe_unapplied_source(Path(os.path.normpath(path))):
+        note(unapplied)
     if ignored:
         note(f"{ignored} is not used; to use it, add --assignment {ignored}")
     if correction:

@@ -6,6 +6,7 @@ instructor's decision is about: here, an extension or the time of a submission.
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -125,6 +126,15 @@ def record_dates(
             # An extension belongs to the student, but a submission time to one notebook.
             notebook = "" if is_extension else _find_timed_notebook(facts, student, download)
             date = read_own_date(student, text)
+            # The margin covers any time zone.
+            if (
+                date
+                and not is_extension
+                and date.in_zone("UTC") > datetime.now(UTC) + timedelta(days=1)
+            ):
+                raise click.UsageError(
+                    f"--handed-in for {student} is {text!r}, expected a time in the past"
+                )
             decisions.set_date(facts, student, matter, date, signature, notebook=notebook)
     extended_ids = {identify_student(name, people) for name, _ in options["extension"]}
     teammates = {

@@ -91,6 +91,13 @@ def _collect_lines(sources: Iterable[str]) -> set[str]:
     return {line.strip() for source in sources for line in source.splitlines()}
 
 
+def has_public_solutions(assignment: Assignment) -> bool:
+    """Return True if an assignment is based on one of the course's own."""
+    return bool(
+        _list_public_solutions(assignment.notebook.cells, is_public=is_variant(assignment.notebook))
+    )
+
+
 def find_copied_questions(assignment: Assignment, sources: Sequence[str]) -> tuple[str, ...]:
     """Return the questions whose public solutions are in this code, if together they are evidence:
     about ten lines, or a match for each of several questions.

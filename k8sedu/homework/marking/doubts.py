@@ -28,6 +28,7 @@ class Topic(StrEnum):
     PLATFORM = auto()
     GROUP = auto()
     QUESTION = auto()
+    TEST = auto()
     EDITION = auto()
     SANDBOX = auto()
     UPGRADE = auto()
@@ -41,6 +42,8 @@ TOPICS = {
     Kind.UNKNOWN_SENDER: Topic.OWNER,
     Kind.COPY: Topic.COPY,
     Kind.UNUSED_FILE: Topic.FILE,
+    Kind.OTHER_FILES: Topic.FILE,
+    Kind.BROKEN_TEST: Topic.TEST,
     Kind.DRAFT: Topic.PLATFORM,
     Kind.INHERITED_TIME: Topic.TIME,
     Kind.MISSING_QUESTION: Topic.QUESTION,
@@ -79,16 +82,19 @@ def list_doubtful_flags(result: Result) -> Iterator[str]:
             for question in result.questions
             if not question.hand and (question.id in names or not names)
         ]
-        if any(_could_change(topic_of(flag), question) for question in questions):
+        if any(_could_change(flag, question) for question in questions):
             yield flag
 
 
-def _could_change(topic: Topic, question: QuestionResult) -> bool:
+def _could_change(flag: str, question: QuestionResult) -> bool:
     """Some causes can only have cost points, so they do not matter if none were lost."""
-    if topic is Topic.SANDBOX:
+    if topic_of(flag) is Topic.SANDBOX:
         return has_wrong_answer(question)
-    if topic is Topic.QUESTION:
+    if topic_of(flag) is Topic.QUESTION:
         return question.points < question.max
+    if kind_of(flag) is Kind.OTHER_FILES:
+        is_unanswered = Kind.UNANSWERED in (kind_of(check.fault) for check in question.checks)
+        return is_unanswered or not all(answer.answer for answer in question.manual)
     return True
 
 

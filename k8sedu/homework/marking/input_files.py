@@ -7,11 +7,14 @@ of older releases have no such record; there, a file is recognized by its conten
 import json
 import os
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment import drafts
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
-from k8sedu.homework.assignment.companion_files import paths_of
+from k8sedu.homework.assignment.companion_files import all_files_of, paths_of
 from k8sedu.homework.assignment.parts import read_origin
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.record.store import Store
@@ -91,12 +94,38 @@ def hash_notebook(store: Store, name: str) -> str:
 
 
 def describe_edited_notebook(store: Store) -> str:
-    """Return a sentence if the instructor's notebook has changed since the last `grade`."""
+    """Return a sentence if the instructor's notebook, its files or its Markdown source have changed
+    since the last `grade`.
+    """
     name = store.rule.get("notebook", "")
     graded_cells = store.rule.get("notebook_cells")
-    if not graded_cells or hash_notebook(store, name) in ("", graded_cells):
+    cells = hash_notebook(store, name) if graded_cells else ""
+    if not cells:
+        return ""
+    path = resolve_from_results(store, name)
+    if unapplied := describe_unapplied_source(path):
+        return f"{unapplied}, and then grade again"
+    if cells == graded_cells and not _has_changed_files(store, path):
         return ""
     return "the assignment has changed since it was graded; run grade again to apply the change"
+
+
+def _has_changed_files(store: Store, path: Path) -> bool:
+    graded_files = all_files_of(nb.read(store.folder / SAVED_ASSIGNMENT_FILE))
+    files = ((path.parent / name, content) for name, content in graded_files.items())
+    return any(file.is_file() and file.read_bytes() != content for file, content in files)
+
+
+def describe_unapplied_source(path: Path) -> str:
+    """Return a sentence if a notebook's Markdown source was edited after it, and now differs."""
+    with suppress(K8sEduError, OSError, UnicodeError):  # most notebooks have no such source
+        path = path.parent / (read_origin(nb.read(path)).whole or path.name)
+        source = path.with_suffix(".md")
+        if source.stat().st_mtime > path.stat().st_mtime:
+            draft = nb.to_text(drafts.notebook(source.read_text(encoding="utf-8-sig")))
+            if nb.parse(draft.encode()).cells != nb.read(path).cells:
+                return f"{source.name} has changed; run `k8sedu homework new` to apply the change"
+    return ""
 
 
 def resolve_from_results(store: Store, name: str) -> Path:

@@ -39,7 +39,7 @@ from k8sedu.homework.assignment.seeds import seed as seed_of
 from k8sedu.homework.assignment.split import SplitError, checks
 from k8sedu.homework.judges.simulation_cache import set_cache_parent
 from k8sedu.homework.marking.cell_checks import judged, judged_cell
-from k8sedu.homework.marking.copies import flag_copies
+from k8sedu.homework.marking.copies import flag_copies, has_public_solutions
 from k8sedu.homework.marking.doubts import has_wrong_answer
 from k8sedu.homework.marking.evidence import Evidence
 from k8sedu.homework.marking.examined import Examined, examine, key_of, run_attempts
@@ -249,8 +249,40 @@ def _parse_and_mark(assignment: Assignment, task: Task) -> Result:
         message = f"{INVALID_PARAMETERS_FLAG}: {error}"[:300]
         flags = (*flags, Remark(message, Kind.INVALID_PARAMETERS))
         result = mark_notebook(notebook)
-    flags = (*flags, *flag_copies(assignment, notebook, result))
+    flags = (*flags, *flag_copies(assignment, notebook, result), *_flag_broken_tests(task, result))
     return result._replace(flags=(*result.flags, *flags), given=task.given)
+
+
+def _flag_broken_tests(task: Task, result: Result) -> Iterator[Remark]:
+    """Report each question in which the solution fails the same check as the student."""
+    assignment = assembled(task.assignment, task.assignment_name)
+    if task.owner.edition == task.edition and has_public_solutions(assignment):
+        return  # the course's own solutions are tested, and some take long to run
+    for question in filter(has_wrong_answer, result.questions):
+        broken_checks = _list_broken_checks(
+            task.assignment, task.assignment_name, unsandboxed=task.settings.unsandboxed
+        )
+        if any(
+            (question.id, check.label) in broken_checks for check in question.checks if check.fault
+        ):
+            text = f"the reference solution fails a check of {question.id}, too; correct that test"
+            yield Remark(text, Kind.BROKEN_TEST, [question.id])
+
+
+@lru_cache(maxsize=4)
+def _list_broken_checks(content: bytes, name: str, *, unsandboxed: bool) -> set[tuple[str, str]]:
+    """Return the question and the label of each check that the instructor's own solution fails."""
+    assignment = assembled(content, name)
+    student, seed = REFERENCE
+    result = mark(
+        assignment, assignment.notebook, student=student, seed=seed, unsandboxed=unsandboxed
+    )
+    return {
+        (question.id, check.label)
+        for question in result.questions
+        for check in question.checks
+        if check.fault and kind_of(check.fault) not in (Kind.UNANSWERED, Kind.NOT_CHECKED)
+    }
 
 
 def _replace_setup_cell(

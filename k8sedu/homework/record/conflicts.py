@@ -10,6 +10,7 @@ with the student's other ones.
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 from functools import lru_cache
+from typing import NamedTuple
 
 from k8sedu.homework.marking.doubts import Topic, list_doubtful_flags, topic_of
 from k8sedu.homework.marking.results import Result
@@ -77,15 +78,18 @@ def list_conflicts(facts: Facts, result: Result, attempt: Attempt | None) -> tup
 
 def _weigh_remarks(facts: Facts, result: Result, attempt: Attempt | None) -> Iterator[Conflict]:
     """Report each remark that could change the points."""
-    if attempt is None:
-        for other, reason, remedy in _list_unclaimed_files(facts, len(facts.entries)):
-            yield Conflict(Topic.OWNER, f"unclaimed {other.id}", reason, (remedy,))
-    elif result.status == "graded":
+    for file in _list_unclaimed_files(facts, len(facts.entries)):
+        may_gain = (
+            result.status == "graded" and file.may_be_resubmission and result.raw < result.max
+        )
+        if attempt is None or may_gain:
+            yield Conflict(Topic.OWNER, f"unclaimed {file.id}", file.reason, (file.remedy,))
+    if attempt and result.status == "graded":
         for flag in list_doubtful_flags(result):
             remedies = _FLAG_REMEDIES.get(topic_of(flag), (Remedy.OVERRIDE,))
             subject = f"flag {kind_of(flag)} {' '.join(questions_of(flag))}"
             yield Conflict(topic_of(flag), subject, flag, remedies)
-    elif result.status == "refused":
+    elif attempt and result.status == "refused":
         reason = next(iter(result.notes), attempt.problem)
         if kind_of(attempt.fault) is not Kind.UNKNOWN_SENDER:
             yield Conflict(Topic.FILE, f"refused {attempt.id}", reason, (Remedy.REPAIR,))
@@ -93,21 +97,32 @@ def _weigh_remarks(facts: Facts, result: Result, attempt: Attempt | None) -> Ite
             yield Conflict(Topic.OWNER, "unlisted", reason, (Remedy.RENAMING, Remedy.REJECTION))
 
 
-@lru_cache(maxsize=1)  # each missing student asks, and facts are only ever added
-def _list_unclaimed_files(facts: Facts, _fact_count: int) -> list[tuple[Attempt, str, Remedy]]:
-    """Return the files that may be the work of any student who seems to have sent nothing."""
+class _UnclaimedFile(NamedTuple):
+    """A file that may be the work of any student who seems to have sent nothing."""
+
+    id: int
+    reason: str
+    remedy: Remedy
+    may_be_resubmission: bool = False
+    """True if no platform shows that it comes from another account than the earlier files."""
+
+
+@lru_cache(maxsize=1)  # each grade asks, and facts are only ever added
+def _list_unclaimed_files(facts: Facts, _fact_count: int) -> list[_UnclaimedFile]:
     files = []
     for attempt in facts.attempts.values():
         if attempt.id in facts.withdrawals:
             continue
         name = facts.new_ids.get(attempt.student, attempt.student)
         is_unlisted = kind_of(attempt.fault) is Kind.UNKNOWN_SENDER and name not in facts.class_list
-        if is_unlisted and attempt.owner.student in ("", EVERYONE):
-            reason = f"nothing was submitted, but the file of {name!r} matches no student"
-            files.append((attempt, reason, Remedy.RENAMING))
+        is_anonymous = attempt.owner.student in ("", EVERYONE)
+        if is_unlisted and is_anonymous and not facts.decisions(Matter.CONFLICT, name):
+            reason = f"the file of {name!r} matches no student, and may be theirs"
+            is_by_hand = not attempt.platform_name
+            files.append(_UnclaimedFile(attempt.id, reason, Remedy.RENAMING, is_by_hand))
         if Kind.POSSIBLE_GROUP in map(kind_of, attempt.remarks) and not facts.policy.groups:
             reason = "nothing was submitted, but another student's file may be a group's"
-            files.append((attempt, reason, Remedy.GROUPS))
+            files.append(_UnclaimedFile(attempt.id, reason, Remedy.GROUPS))
     return files
 
 

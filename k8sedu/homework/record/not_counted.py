@@ -66,7 +66,7 @@ def _word_notes(
     if list_rivals(facts, student, attempt):
         yield REPLACED.in_(language).format(_name_file(attempt))
     for flag in result.flags:
-        if kind_of(flag) is Kind.UNUSED_FILE:
+        if kind_of(flag) in (Kind.UNUSED_FILE, Kind.OTHER_FILES):
             yield UNUSED_FILE.in_(language).format(attempt.file)
         if kind_of(flag) is Kind.MISSING_QUESTION:
             yield MISSING_QUESTION.in_(language).format(", ".join(questions_of(flag)))

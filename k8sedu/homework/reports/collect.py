@@ -55,7 +55,7 @@ from k8sedu.language import plural
 from k8sedu.outputs.private import fill_private_folder
 from k8sedu.text.spelling import fold_word
 
-DOWNLOAD_FLAGS = (Kind.UNUSED_FILE, Kind.UNKNOWN_SENDER, Kind.POSSIBLE_GROUP)
+DOWNLOAD_FLAGS = (Kind.UNUSED_FILE, Kind.OTHER_FILES, Kind.UNKNOWN_SENDER, Kind.POSSIBLE_GROUP)
 """The flags that `grade` cannot find out again from the sorted folders."""
 
 

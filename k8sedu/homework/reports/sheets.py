@@ -379,17 +379,17 @@ def list_excused_students(
     return {name: entry for name, entry in entries.items() if name in marks and entry in EXCUSED}
 
 
-def count_replaced(sheet: Sheet, results: Iterable[Result], to: Target) -> int:
-    """Return the number of grades on the platform that the import changes."""
+def list_replaced(sheet: Sheet, results: Iterable[Result], to: Target) -> list[str]:
+    """Return the students whose grades on the platform the import changes."""
     marks = match_results_to_sheet(sheet, results)
-    count = 0
+    students = []
     for student, cells in sheet.rows:
         old = cells[to.place]
         if student and _is_grade(old):
             new = _fill_row(sheet, cells, marks.get(student.id), to)[to.place]
             if _parse_number(new) != _parse_number(old):
-                count += 1
-    return count
+                students.append(student.id)
+    return students
 
 
 def list_capped_students(

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment import notebook as nb
-from k8sedu.homework.remarks import Kind, Remark
+from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.submissions.folder_entries import (
     Entry,
     FoundNotebook,
@@ -28,8 +28,9 @@ from k8sedu.homework.submissions.folder_entries import (
 )
 from k8sedu.homework.submissions.matching import SenderMatcher
 from k8sedu.homework.submissions.origins import Origin
+from k8sedu.homework.submissions.other_files import note_other_files
 from k8sedu.homework.submissions.owners import Owner
-from k8sedu.homework.submissions.platforms import Sender
+from k8sedu.homework.submissions.platforms import Sender, sender
 from k8sedu.homework.submissions.students import (
     EVERYONE,
     RosterError,
@@ -244,7 +245,28 @@ def match_entries(
             by_student.setdefault(name, []).append(submission)
     for name, fault in ambiguity_faults.items():  # one of these students may have sent something
         by_student[name] = by_student[name] or [Submission(name, None, fault)]
-    return _group_joint_senders(by_student)
+    with_remarks = {
+        student: [_note_other_files(submission, sent) for submission in sent]
+        for student, sent in by_student.items()
+    }
+    return _group_joint_senders(with_remarks)
+
+
+def _note_other_files(submission: Submission, sent: Sequence[Submission]) -> Submission:
+    """Add a flag if other files of the same attempt may have answers, unless `collect` has."""
+    if submission.path is None or Kind.OTHER_FILES in map(kind_of, submission.remarks):
+        return submission
+    # A file without a notebook has no time of its own, but its name may have one.
+    time = sender(submission.sent.rpartition(".")[0]).submitted
+    files = [
+        other.source
+        for other in sent
+        if other.source and not other.path and sender(other.source.stem).submitted == time
+    ]
+    flags = note_other_files(
+        submission.path, files, is_in_own_folder=submission.source != submission.path
+    )
+    return submission._replace(remarks=(*submission.remarks, *flags))
 
 
 def _list_joint_senders(entry: Entry, all_entries: Sequence[Entry]) -> list[Sender]:
@@ -343,12 +365,12 @@ def add_platform_times(
 
 
 def _choose_notebook(entry: Entry, assignment: str) -> tuple[Entry, FoundNotebook | None]:
-    """Choose this assignment's notebook in a student's folder by its metadata, by its answers, or
+    """Choose this assignment's notebook in a student's folder by its answers, by its metadata, or
     otherwise by its name.
     """
     candidates = list(entry.notebooks)
     if len(candidates) > 1:
-        for criterion in (_belongs_to, has_answers, _is_named_after):
+        for criterion in (_may_belong_to, has_answers, _belongs_to, _is_named_after):
             # A criterion that no notebook meets is ignored.
             candidates = [
                 notebook for notebook in candidates if criterion(notebook, assignment)
@@ -362,6 +384,10 @@ def _choose_notebook(entry: Entry, assignment: str) -> tuple[Entry, FoundNoteboo
     )
     problem = f"{entry.name} contains {len(candidates)} notebooks ({', '.join(map(str, names))})"
     return entry._replace(fault=f"{problem}, expected one called {assignment}.ipynb"), None
+
+
+def _may_belong_to(notebook: FoundNotebook, assignment: str) -> bool:
+    return notebook.owner.assignment in ("", assignment)
 
 
 def _belongs_to(notebook: FoundNotebook, assignment: str) -> bool:

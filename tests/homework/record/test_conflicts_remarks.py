@@ -1,6 +1,7 @@
 """Every remark that could change a student's points keeps the grade out of the export."""
 
 import json
+import os
 from pathlib import Path
 
 import pytest
@@ -134,10 +135,8 @@ def test_a_file_without_a_student_holds_back_the_students_without_a_file():
     """Renaming the file settles the grade."""
     submit("s1")
     Path("first/homework.ipynb").write_bytes(students_notebook("everyone", RIGHT, ""))
-    assert "s2: nothing was submitted, but the file of 'homework' matches" in grade(
-        f"first {CLASS}"
-    )
-    assert exported() == {"s1": 12}
+    assert "s2: the file of 'homework' matches" in grade(f"first {CLASS}")
+    assert exported() == {}
     Path("first/homework.ipynb").rename("first/s2.ipynb")
     grade("first")
     assert exported() == {"s1": 12, "s2": 12}
@@ -166,3 +165,103 @@ def test_an_unknown_time_is_a_doubt_only_if_it_may_cost_points():
     assert exported() == {}
     grade("--handed-in s1 '2026-11-03 10:00'")
     assert exported() == {"s1": 10.8}
+
+
+@pytest.mark.parametrize("is_collected", [False, True])
+@pytest.mark.parametrize(
+    ("name", "why", "is_held"),
+    [
+        ("answer 2.pdf", "", True),
+        ("q2.py", "", True),
+        ("answer 2.pdf", "They overlap.", False),
+        ("quorum.pdf", "", False),
+        ("votes.csv", "", False),
+    ],
+)
+def test_another_file_may_have_a_missing_answer(name, why, is_held, is_collected):
+    """A printout of the notebook does not, and neither does a table."""
+    Path("canvas").mkdir()
+    Path("canvas/s1_11_901_quorum.ipynb").write_bytes(students_notebook("s1", RIGHT, why))
+    Path(f"canvas/s1_11_902_{name}").write_text("failures = 2")
+    if is_collected:
+        call(f"collect canvas {CLASS} -o sorted")
+    output = grade(f"{'sorted' if is_collected else 'canvas'} {CLASS}")
+    assert (f"unsettled: s1: the submission also has {name}," in output) is is_held
+    assert ("s1" not in exported()) is is_held
+
+
+def test_collect_prefers_any_notebook_with_answers_to_the_handout():
+    """The student has worked in a new notebook, and has sent both."""
+    submit_wrong("s1", "handout", folder="download")
+    Path("download/s1/Untitled.ipynb").write_bytes(course.make_notebook(RIGHT, "failures = 2"))
+    submit("s2", folder="download")
+    call(f"collect download {CLASS} -o sorted")
+    grade(f"sorted {CLASS}")
+    assert exported() == {"s1": 12, "s2": 12}
+
+
+def test_a_checkpoint_matters_if_the_notebook_is_blank():
+    """The student may have overwritten the work with the handout."""
+    submit_wrong("s1", "handout", folder="first")
+    checkpoint = Path("first/s1/quorum/.ipynb_checkpoints/quorum-checkpoint.ipynb")
+    checkpoint.parent.mkdir()
+    checkpoint.write_bytes(students_notebook("s1", RIGHT, ""))
+    assert "unsettled: s1: the submission also has quorum-checkpoint.ipynb" in grade("first")
+
+
+def test_a_check_that_the_solution_fails_is_a_doubt():
+    """It holds back only those who fail it, until the test is corrected."""
+    submit("s1", RIGHT)
+    submit("s2", "def quorum(size): return 4")
+    replace_assignment(course.TEXT.replace("== 3", "== 4"))
+    assert "unsettled: s1: the reference solution fails a check of q1" in grade("first")
+    assert exported() == {"s2": 12}
+    replace_assignment(course.TEXT)
+    grade()
+    assert exported() == {"s1": 12, "s2": 2}
+
+
+def test_a_stray_file_may_be_a_resubmission():
+    """Settling the file settles everyone. A student with all points has nothing to gain."""
+    submit("s1", ONLY_ODD)
+    Path("first/final.ipynb").write_bytes(students_notebook("everyone", RIGHT, ""))
+    submit("s2", RIGHT, why="They overlap.")
+    grade(f"first {CLASS}")
+    set_points("s2 q2-why 4")
+    assert exported() == {"s2": 16}
+    settle("final --as-is")
+    assert exported() == {"s1": 2, "s2": 16}
+
+
+def test_a_stray_file_stops_the_export_of_a_class_without_a_list():
+    """Only the export has a class list, so only it can notice the file."""
+    Path("first").mkdir()
+    for name, q1 in (("s1", ONLY_ODD), ("corrected", RIGHT)):
+        Path(f"first/{name}.ipynb").write_bytes(students_notebook("everyone", q1, ""))
+    grade("first")
+    assert "the files of corrected match no listed" in call(f"export canvas grades.csv {CLASS}", 1)
+    call(f"export canvas grades.csv {CLASS} --unfinished")
+
+
+@pytest.mark.parametrize("edited", ["quorum.md", "size.txt"])
+def test_the_export_waits_for_a_correction(edited):
+    """The Markdown source and the data belong to the assignment."""
+    text = course.TEXT.replace("SIZE", "int(open('size.txt').read())")
+    Path("size.txt").write_text("4")
+    Path("quorum.md").write_text(text)
+    call("new quorum.md --force")
+    submit("s1", ONLY_ODD)
+    grade("first")
+    assert exported() == {"s1": 2}
+    os.utime("quorum.ipynb", (0, 0))
+    Path(edited).write_text("5" if edited == "size.txt" else text.replace("read())", "read()) + 1"))
+    assert "has changed" in call("export canvas grades.csv", 1)
+    call("new quorum.md")
+    grade()
+    assert exported() == {"s1": 12}
+
+
+def test_a_submission_time_in_the_future_is_refused():
+    """A wrong year would cost all points."""
+    submit("s1")
+    assert "expected a time in the past" in grade("first --handed-in s1 2226-11-01", 2)

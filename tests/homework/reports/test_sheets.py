@@ -12,13 +12,13 @@ from k8sedu.homework.reports.export import ExportError, map_to_listed_ids, selec
 from k8sedu.homework.reports.sheets import (
     Sheet,
     Target,
-    count_replaced,
     fill_sheet,
     find_grade_column,
     ignored_by_canvas,
     list_capped_students,
     list_excused_students,
     list_preserved_grades,
+    list_replaced,
     read_sheet,
     write,
 )
@@ -119,9 +119,9 @@ def test_a_grade_without_a_submission_stays_as_it_is(tmp_path: Path, form: str, 
     for results in ([], [missing]):
         write(tmp_path / "upload.csv", sheet, fill_sheet(sheet, results, Target(1, 10)))
         assert (tmp_path / "upload.csv").read_text().replace('"', "").endswith(f"ada,{cell}\n")
-        assert count_replaced(sheet, results, Target(1, 10)) == 0
+        assert list_replaced(sheet, results, Target(1, 10)) == []
     graded = missing._replace(status="graded", bonus=HandMark(7.5, ""))
-    assert count_replaced(sheet, [graded], Target(1, 10)) == (cell != "7.50")
+    assert len(list_replaced(sheet, [graded], Target(1, 10))) == (cell != "7.50")
 
 
 @pytest.mark.parametrize("name", ["Final homework (7)", "etcd, final", "My Current Score (7)"])
