@@ -15,6 +15,7 @@ import os
 import stat
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from itertools import takewhile
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -92,14 +93,10 @@ def fill_private_folder(folder: Path) -> Iterator[Path]:
 
 def find_shared_folder(path: Path) -> Path | None:
     """Return the outermost of the folders around a file that were all given to the same group."""
-    shared_folder = None
-    for folder in filter(Path.is_dir, path.resolve().parents):
-        status = folder.stat()
-        has_other_group = shared_folder and shared_folder.stat().st_gid != status.st_gid
-        if has_other_group or not _is_given_to_group(status):
-            break
-        shared_folder = folder
-    return shared_folder
+    folders = filter(Path.is_dir, path.resolve().parents)
+    shared = list(takewhile(lambda folder: _is_given_to_group(folder.stat()), folders))
+    of_one_group = takewhile(lambda folder: folder.stat().st_gid == shared[0].stat().st_gid, shared)
+    return next(reversed(list(of_one_group)), None)
 
 
 def _choose_access(path: Path, *, is_folder: bool) -> Access:

@@ -112,11 +112,11 @@ def command(
         return
     store = open_results(grades, must_be_finished=not options["unfinished"])
     roster = students_of(students, store)
-    deadline = find_open_deadline(store.facts, datetime.now(UTC), roster if students else ())
-    expect_deadline_passed(deadline, "the export", reveal=options["reveal"])
     expect_unedited_grades(grades, store)
     sheet = read_platform_table(form, students or store.class_list, roster)
     record_platform_rows(grades, store, roster if students else (), sheet, options["column"])
+    deadline = find_open_deadline(store.facts, datetime.now(UTC), roster if students else ())
+    expect_deadline_passed(deadline, "the export", reveal=options["reveal"])
     newcomers = list_newcomers(store, roster, sheet, options["column"]) if students else []
     settled_results, unsettled_names = _separate_unsettled(grades, store, roster, newcomers)
     # The autograder would grade a notebook that is left out afresh, without any decision.

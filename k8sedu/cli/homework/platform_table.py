@@ -3,6 +3,7 @@ grades.
 """
 
 from collections.abc import Iterator, Sequence
+from datetime import UTC, datetime
 from pathlib import Path
 
 import click
@@ -10,6 +11,7 @@ import click
 from k8sedu.cli.homework.graded import claim_table, write_grades
 from k8sedu.cli.output import outputs
 from k8sedu.homework.record import platform_rows
+from k8sedu.homework.record.deadlines import find_open_deadline
 from k8sedu.homework.record.facts import Facts, PlatformRow
 from k8sedu.homework.record.grades import derive_grades
 from k8sedu.homework.record.store import Store
@@ -36,8 +38,8 @@ def read_platform_table(
 def record_platform_rows(
     grades: Path, store: Store, new_list: Sequence[Student], sheet: Sheet | None, column: str
 ) -> None:
-    """Record the platform's rows if they settle or unsettle a grade, so that all other commands
-    know it, too. Otherwise, the export leaves the record as it is.
+    """Record the platform's rows if they settle or unsettle a grade or move the last deadline, so
+    that all other commands know it, too. Otherwise, the export leaves the record as it is.
     """
     facts = store.facts
     if sheet and not new_list and not facts.select(PlatformRow, *facts.policy.students):
@@ -52,7 +54,7 @@ def record_platform_rows(
     ]
     trial = Facts(facts.entries)
     platform_rows.record_rows(trial, rows, store.now)
-    if len(trial.entries) == len(facts.entries) or _list_doubts(trial) == _list_doubts(facts):
+    if len(trial.entries) == len(facts.entries) or _list_obstacles(trial) == _list_obstacles(facts):
         return
     with store.without_other_writers():
         outputs().updates(grades)
@@ -86,5 +88,6 @@ def _match_students(facts: Facts, class_list: Sequence[Student]) -> Iterator[tup
             yield name, student
 
 
-def _list_doubts(facts: Facts) -> list[tuple[str, ...]]:
-    return [grade.result.unsettled for grade in derive_grades(facts)]
+def _list_obstacles(facts: Facts) -> list[object]:
+    doubts = (grade.result.unsettled for grade in derive_grades(facts))
+    return [*doubts, find_open_deadline(facts, datetime.now(UTC))]

@@ -184,6 +184,11 @@ def _print_notes_for_author(homework: Assignment) -> None:
         note(sentence)
     if homework.splits:
         for sentence in trial.notes_on_solutions(homework, with_faults=True):
+            if FileNotFoundError.__name__ in sentence:
+                raise click.ClickException(
+                    f"the solution needs a file that students do not get ({sentence}); put the file"
+                    " itself beside the notebook, and list it in a block ```text files"
+                )
             note(sentence)
     if advice := release.describe_long_opening(homework):
         note(advice)

@@ -7,8 +7,14 @@ keeps for a course. They are recognized by their content, because a copy can hav
 (True, False)
 """
 
+import bz2
+import gzip
+import io
+import lzma
 import re
+import zlib
 from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 
 from k8sedu.homework.submissions.class_columns import EMAILS, IDENTIFIERS, LOGINS, NUMBERS
@@ -43,6 +49,7 @@ PERSONAL_COLUMNS = frozenset(
 EMAIL_CELL = re.compile(r'[,;\t>]"?[\w.+-]+@[\w-]+\.\w|^"?[\w.+-]+@[\w-]+\.\w', re.MULTILINE)
 MAX_MEMBERS = 200
 """The number of files that are read in an archive."""
+MAX_UNPACKED_BYTES = 50_000_000
 
 
 def describe_private(content: bytes) -> str:
@@ -69,6 +76,9 @@ def lists_people(content: bytes) -> bool:
 
 def _list_texts(content: bytes, *, depth: int = 2) -> Iterator[bytes]:
     """Yield the text of a file, or of each file in an archive. A workbook's cells become a row."""
+    for open_compressed in (gzip.open, bz2.open, lzma.open):
+        with suppress(OSError, EOFError, zlib.error, lzma.LZMAError):  # it has another format
+            content = open_compressed(io.BytesIO(content)).read(MAX_UNPACKED_BYTES)
     names = members(content)[:MAX_MEMBERS] if depth else []
     if not names:
         yield content.replace(b"\0", b"")  # as in UTF-16

@@ -26,6 +26,8 @@ SYSTEMS = ("raft", "etcd", "borg", "kube.proxy", "kube.scheduler", "kube")
 FIRST_LINE = re.compile(r"^[^\S\n]*([^#\s].*)", re.MULTILINE)
 BEGINS_SCRIPT = re.compile(r"system [\w.]+\s*$|at \d", re.MULTILINE)
 BEGINS_COMMAND = re.compile(r"[a-z][\w-]*(?::? +[^\s=(]|[;；]|\s*$)")
+BLANK_TEMPLATE = re.compile(r"\A\s*\w+ = r?('''|\"\"\")\s*\1")
+"""Matches the released text of an answer cell, below which a student may type commands."""
 IMPORTS_MODEL = re.compile(r"^from k8sedu import ", re.MULTILINE)
 
 
@@ -54,6 +56,7 @@ def is_bare_script(source: str) -> bool:
     """
     from k8sedu.sim.faults import read_faults  # assignments without labs need no model
 
+    source = _drop_blank_template(source)
     match = FIRST_LINE.search(source)
     if not match or not BEGINS_COMMAND.match(match[1]) or tree_of(source) is not None:
         return False
@@ -64,6 +67,10 @@ def is_bare_script(source: str) -> bool:
         with suppress(K8sEduError):
             return bool(read_faults(first_command, system))
     return False
+
+
+def _drop_blank_template(source: str) -> str:
+    return source if tree_of(source) is not None else BLANK_TEMPLATE.sub("", source)
 
 
 def assigns_variable(source: str, variable: str) -> bool:
@@ -86,6 +93,7 @@ def has_own_answer(source: str, variable: str) -> bool:
 
 def bind_pasted_text(source: str, variable: str) -> str:
     """Return an answer cell as code that sets the answer's variable."""
+    source = _drop_blank_template(source)
     if assigns_variable(source, variable):
         return source
     tree = tree_of(source)

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from k8sedu.homework.marking.unfinished import format_students
 from k8sedu.homework.record.attempts import late_policy_for
-from k8sedu.homework.record.facts import WHOLE_CLASS, Facts
+from k8sedu.homework.record.facts import WHOLE_CLASS, Facts, PlatformRow
 from k8sedu.homework.record.late_rules import read_listed_deadline
 from k8sedu.homework.submissions.students import Student
 from k8sedu.language import plural
@@ -47,6 +47,10 @@ def find_open_deadline(
     for student in (WHOLE_CLASS, *(facts.policy.students or facts.graded_students())):
         if time := late_policy_for(facts, student).due_for(student):
             owners.setdefault(time, set()).add(student)
+        # `export` may have seen an extension in a newer table, which does not count yet.
+        row = facts.latest(PlatformRow, student)
+        if row and row.deadline and row.number > facts.policy.number:
+            owners.setdefault(row.deadline.in_zone(rule.zone), set()).add(student)
     for listed in newer_list:
         if listed.due and (moment := read_listed_deadline(listed)):
             owners.setdefault(moment.in_zone(rule.zone), set()).add(listed.id)

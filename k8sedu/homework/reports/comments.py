@@ -119,7 +119,8 @@ def _find_own_line(text: str, past: Past) -> re.Match[str] | None:
     matches = list(re.finditer(pattern, text))[::-1]
     lines = {line.strip() for line in text.splitlines()}
     real_scores = set(map(format_scores, past.results))
-    whole = (match for match in matches if match[0] in lines)
+    # A teacher may well write the points of a single question in our form.
+    whole = (match for match in matches if match[0] in lines and "," in match["scores"])
     real = (match for match in matches if " ".join(match["scores"].split()) in real_scores)
     return next(whole, None) or next(real, None)
 

@@ -335,7 +335,8 @@ def release(
     Raises:
         AssignmentError: the assignment has errors. In this case, no notebooks are written.
     """
-    problems = [*rehearse(assignment), *find_file_faults(assignment)]
+    # Files can be sorted only once the markers are in order.
+    problems = list(rehearse(assignment)) or list(find_file_faults(assignment))
     if problems:
         suffix = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
         raise AssignmentError(f"{assignment.notebook.name}: {problems[0]}{suffix}")

@@ -154,6 +154,8 @@ def test_a_declared_folder_loses_what_is_private() -> None:
         shutil.copy(source, f"data/{copy}")
     with zipfile.ZipFile("data/backup.zip", "w", zipfile.ZIP_DEFLATED) as archive:
         archive.write("rain.md")
+    for form in ("gztar", "bztar", "xztar"):
+        shutil.make_archive("data/backup", form, base_dir="rain.md")
     write({"data/.ipynb_checkpoints/a.txt": "1", "data/more/extra.txt": "1"})
     Path("data/link.txt").symlink_to("expected.txt")
     Path("data/up").symlink_to("..")
@@ -240,6 +242,14 @@ def test_a_hidden_test_may_pass_a_folder() -> None:
     )
     assert list(list_released_files(load(path))) == [RAIN]
     assert grade_answers(load(path), {}).raw == 4
+
+
+def test_a_missing_file_stops_the_release() -> None:
+    """A link is never released, so no answer could read it."""
+    Path("gauge.txt").symlink_to("units.txt")
+    draft(solution="open('gauge.txt').close()")
+    assert "needs a file that students do not get" in call("release rain.ipynb").stderr
+    assert not Path("release").exists()
 
 
 def test_the_check_has_only_the_students_files() -> None:

@@ -30,7 +30,7 @@ ANSWERS = {
     "sacle 4": 0,
     "design = 'scale 4": 0,
     "design = “scale 4”": 0,
-    "design = r'''\n'''\nscale 4": 0,
+    "design = r'''\n'''\nscale 4": 4,
     "design = f'scale {size}'": 0,
     "f'scale {size}'": 0,
     "desing = 'scale 4'": 0,

@@ -84,3 +84,11 @@ def test_an_early_page_counts_hidden_checks_only_on_request(line, page, total):
     text = Path(page).read_text("utf-8")
     assert total in text
     assert ("missed:" in text or "✗" in text) == ("--reveal" in line)
+
+
+def test_feedback_knows_an_extension_that_only_the_export_has_seen():
+    """It takes no class list of its own."""
+    grade_hidden_mistake("--due 2020-01-01")
+    Path("newer.csv").write_text("student,due\ns1,\ns2,2999-01-01\n")
+    call("export canvas grades.csv --students newer.csv", 1)
+    assert "s2 can submit until 2999-01-01" in call("feedback grades.csv", 1)
