@@ -137,6 +137,8 @@ def test_an_upgrade_lists_each_changed_point():
     assert "other points to 1 of the 2 students" in output
     assert f"ada: the upgrade from k8sedu {THIS} has changed the checks' points for q2" in output
     assert "from 2 to 0" in call("explain grades.csv ada")
+    assert "unsettled: ada, bo: the reference solution fails a check of q2" in output
+    call("manual settle grades.csv --kind test --as-is")
     assert read_grades() == {"ada": (4, False), "bo": (1, True), "cy": (6, False)}
     assert f"cy: the upgrade from k8sedu {THIS} has changed a classmate's points for q2" in output
     assert read_grades(f"grades-{THIS}") == {"ada": (6, True), "bo": (1, True)}
@@ -164,6 +166,7 @@ def test_an_interrupted_upgrade_continues(monkeypatch):
         call(f"{GRADE} --upgrade", code=130)
     assert read_grades() == {"ada": (6, False), "bo": (1, False)}
     assert "from 2 to 0" in call(f"{GRADE} --student bo --question q1")
+    call("manual settle grades.csv --kind test --as-is")
     assert read_grades() == {"ada": (4, False), "bo": (1, True)}
     assert len(list(Path().glob("grades-*.results"))) == 1
 

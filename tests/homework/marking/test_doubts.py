@@ -29,7 +29,7 @@ def is_doubt(flag, *questions):
 @pytest.mark.parametrize("kind", Kind)
 def test_every_kind_is_a_doubt_unless_it_is_listed(kind):
     """No flag matters once a person has set the points of every question."""
-    assert is_doubt(Remark("a remark", kind), RIGHT, WRONG) is (kind not in HARMLESS)
+    assert is_doubt(Remark("a remark", kind), RIGHT, WRONG, EMPTY) is (kind not in HARMLESS)
     assert not is_doubt(Remark("a remark", kind), DECIDED)
 
 

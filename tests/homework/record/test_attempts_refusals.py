@@ -102,7 +102,8 @@ def test_a_wrong_file_beside_the_work_is_ignored():
     """It does not matter that the wrong file has the assignment's name."""
     submit_wrong("s1", "unrelated code", at=ON_TIME)
     Path("second/s1/quorum/mine.ipynb").write_bytes(make_notebook(RIGHT, "failures = 2"))
-    grade(f"second {OPTIONS}")
+    assert "also has quorum.ipynb" in grade(f"second {OPTIONS}")  # a written answer is missing
+    call("manual settle grades.csv --kind file --as-is")
     assert exported()["s1"] == 12
 
 
