@@ -4,7 +4,7 @@
 |---|---|
 | a new one | its owner |
 | a new one in a folder that was given to a group | its owner and that group |
-| an existing one | whoever could before, unless that was every user |
+| an existing one | the same users as before, unless that was everyone |
 
 Each is created for its owner alone, and only then opened to a group. The umask plays no part.
 

@@ -290,7 +290,7 @@ def _describe_cell_changes(cell: Cell, original: Cell, *, is_same_edition: bool)
     if (
         is_same_edition
         and original.is_test
-        and cell.source.strip() not in _list_released_forms(original)
+        and cell.source.strip() not in list_released_forms(original)
     ):
         yield choose_translation(
             f"the checks {name} were changed; the original ones were used",
@@ -298,7 +298,8 @@ def _describe_cell_changes(cell: Cell, original: Cell, *, is_same_edition: bool)
         )
 
 
-def _list_released_forms(locked_cell: Cell) -> set[str]:
+def list_released_forms(locked_cell: Cell) -> set[str]:
+    """Return the texts that a student's copy of a locked cell may have."""
     text = remove_region(locked_cell.source, HIDDEN).strip()
     return {text, *list_short_forms(text)}
 
@@ -382,7 +383,7 @@ def _lacks_task(
     if not names <= words:
         return True
     texts = {cell.source.strip() for cell in submitted.cells} - {""}
-    has_checks = any(texts & _list_released_forms(cell) for cell in question.tests)
+    has_checks = any(texts & list_released_forms(cell) for cell in question.tests)
     has_cells = any(cell.grade_id in submitted_ids for cell in question.cells)
     return not (has_text or has_checks or has_cells)
 
@@ -456,4 +457,4 @@ def has_same_visible_checks(assignment: Assignment, submitted: Notebook) -> bool
     fixed_cells = [
         cell for cell in assignment.notebook.cells if cell.is_test or cell.purpose == "setup"
     ]
-    return all(submitted_texts & _list_released_forms(cell) for cell in fixed_cells)
+    return all(submitted_texts & list_released_forms(cell) for cell in fixed_cells)

@@ -105,7 +105,7 @@ def select_files(notebook: Notebook, files: Files) -> Selection:
                 selection.private[name] = reason
         elif is_declared or not course_files.lists_people(content):
             getattr(selection, group).append(name)
-        # A class list lies beside the notebook, where a mention or a pattern is no cause for doubt.
+        # A class list lies beside the notebook, where a mention or a pattern raises no doubt.
         elif is_named or "/" in name or name in uses.links:
             (selection.hidden if group == "hidden" else selection.doubtful).append(name)
     return selection

@@ -94,7 +94,7 @@ def _could_change(flag: str, question: QuestionResult) -> bool:
         return question.points < question.max
     if kind_of(flag) is Kind.OTHER_FILES:
         is_unanswered = Kind.UNANSWERED in (kind_of(check.fault) for check in question.checks)
-        return is_unanswered or not all(answer.answer for answer in question.manual)
+        return is_unanswered or any(answer.points != answer.max for answer in question.manual)
     return True
 
 

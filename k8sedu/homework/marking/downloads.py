@@ -1,6 +1,7 @@
 """Read the files of a download, as tasks for the sandbox and as attempts for the record."""
 
-from collections.abc import Iterable
+import glob
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from datetime import datetime
 from pathlib import Path
@@ -20,9 +21,10 @@ from k8sedu.homework.record.membership import list_possible_senders
 from k8sedu.homework.record.moments import moment_of
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.remarks import Kind, Remark, as_remark, kind_of
-from k8sedu.homework.submissions import roster
+from k8sedu.homework.submissions import notes, roster
 from k8sedu.homework.submissions.origins import Origin
 from k8sedu.homework.submissions.roster import Submission
+from k8sedu.homework.submissions.submitted_files import read_content
 
 NO_FOLDER = "."
 """Recorded as the folder of submissions that a program has passed to `grade`."""
@@ -38,6 +40,7 @@ def task_of(assignment: Assignment, submission: Submission, settings: Settings) 
     remarks = submission.remarks
     if submission.path is not None:
         file = submission.uploaded or submission.path.name
+        remarks = (*remarks, *_flag_changed_files(assignment, submission))
         try:
             content = companion_files.read(
                 submission.path, others=_list_added_files(assignment, submission)
@@ -72,6 +75,17 @@ def _list_added_files(assignment: Assignment, submission: Submission) -> dict[st
     )
 
 
+def _flag_changed_files(assignment: Assignment, submission: Submission) -> Iterator[Remark]:
+    """Report the student's own versions of released files, which the assignment's replace."""
+    if submission.path is None or submission.source == submission.path:
+        return
+    for name, released in companion_files.files_of(assignment.notebook).items():
+        content = read_content(submission.path.parent / name)
+        if content and content.splitlines() != released.splitlines():
+            text = f"the submitted {name} differs from the assignment's, which was used instead"
+            yield Remark(text, Kind.DIFFERS_AT_HOME)
+
+
 def store_submissions(
     store: Store, screen: Screen, submissions: Iterable[Submission], folder: str
 ) -> list[Attempt]:
@@ -102,17 +116,28 @@ def store_submissions(
 
 
 def find_ungraded_notebooks(store: Store) -> dict[str, Path]:
-    """Return the students who have a new notebook in a folder that was graded earlier, each with
-    that folder. `nbgrader collect --update` replaces notebooks in this way.
+    """Return the students who have a new notebook in a folder that was graded earlier, as after
+    `nbgrader collect --update`, or in one that `collect` has made beside the table. Each comes with
+    that folder.
     """
     facts = store.facts
     names = {attempt.folder for attempt in facts.entries if isinstance(attempt, Attempt)}
+    graded = [resolve_from_results(store, name) for name in sorted(names - {"", NO_FOLDER})]
     folders: dict[str, Path] = {}
-    for name in sorted(names - {"", NO_FOLDER}):
-        folder = resolve_from_results(store, name)
+    for folder in dict.fromkeys([*graded, *_list_collected_folders(store)]):
         with suppress(K8sEduError, OSError):  # a download may be deleted once it is recorded
-            folders |= dict.fromkeys(_list_new_senders(store, folder), folder)
+            students = _list_new_senders(store, folder)
+            # A folder that was never graded may be that of another class.
+            known = [name for name in students if folder in graded or name in facts.policy.students]
+            folders |= dict.fromkeys(known, folder)
     return folders
+
+
+def _list_collected_folders(store: Store) -> list[Path]:
+    if not store.facts.holds_doubts:
+        return []
+    folders = (path.parent for path in sorted(store.folder.parent.glob(f"*/{notes.FILE}")))
+    return [folder for folder in folders if any(folder.glob(f"*/{glob.escape(store.assignment)}"))]
 
 
 def _list_new_senders(store: Store, folder: Path) -> list[str]:

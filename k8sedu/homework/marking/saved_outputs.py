@@ -8,9 +8,10 @@ a person decides.
 from collections.abc import Iterator, Sequence
 
 from k8sedu.homework.answers.outputs import markup_of
+from k8sedu.homework.answers.submission import list_released_forms
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.checking import shows_only_passes
-from k8sedu.homework.assignment.notebook import HIDDEN, Notebook, remove_region
+from k8sedu.homework.assignment.notebook import Notebook
 from k8sedu.homework.marking.results import QuestionResult
 from k8sedu.homework.remarks import Kind, Remark
 
@@ -39,9 +40,7 @@ def flag_saved_passes(
     question_ids = [
         question.id
         for question in failed_questions
-        if all(
-            remove_region(cell.source, HIDDEN).strip() in passing_sources for cell in question.tests
-        )
+        if all(passing_sources & list_released_forms(cell) for cell in question.tests)
     ]
     if question_ids:
         text = SAVED_OUTPUT_FLAG.format(", ".join(question_ids))

@@ -26,6 +26,7 @@ from k8sedu.homework.submissions.students import (
 from k8sedu.homework.submissions.submitted_files import (
     find_exports,
     is_export,
+    is_typed_text,
     name_first_files,
     read_content,
     read_nbgrader_time,
@@ -158,8 +159,11 @@ def _drop_receipts(all_entries: Sequence[Entry]) -> list[Entry]:
 
 
 def _is_receipt(entry: Entry) -> bool:
-    """Return True if this is the text that Blackboard adds to the files of an attempt."""
-    return entry.sender.platform == "Blackboard" and not entry.sender.file
+    """Return True if this is the text that Blackboard adds to the files of an attempt, and the
+    student has typed nothing into it.
+    """
+    is_added = entry.sender.platform == "Blackboard" and not entry.sender.file
+    return is_added and not (entry.source and is_typed_text(entry.source))
 
 
 def strip_extension(path: Path) -> str:

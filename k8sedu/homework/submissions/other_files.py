@@ -1,6 +1,7 @@
 """Notice files that a student has sent beside the notebook, and that may have answers.
 
-They are never graded. If a question has no answer in the notebook, a person looks at them.
+They are never graded. If a question has no answer in the notebook, or a written answer lacks
+points, a person looks at them.
 """
 
 import re
@@ -11,7 +12,7 @@ from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.submissions.folder_entries import LATE_NOTE
 from k8sedu.homework.submissions.owners import read_owner
 from k8sedu.homework.submissions.platforms import sender
-from k8sedu.homework.submissions.submitted_files import read_content, read_small_text
+from k8sedu.homework.submissions.submitted_files import is_typed_text, read_content, read_small_text
 from k8sedu.homework.submissions.wrong_files import looks_wrong
 
 WORK = re.compile(r"\.(?:ipynb|py|pdf|docx?|odt|rtf|pages|txt|md|png|jpe?g|heic)", re.IGNORECASE)
@@ -46,10 +47,14 @@ def _list_neighbors(notebook: Path) -> Iterator[Path]:
 
 def _name_file(path: Path) -> str:
     """Return the student's own name for a file, to which a platform may have added the sender."""
+    if is_typed_text(path):
+        return "a text that was typed on the platform"
     return f"{sender(path.stem).file or path.stem}{path.suffix}"
 
 
 def _may_have_answers(path: Path, notebook: Path) -> bool:
+    if is_typed_text(path):
+        return True
     name = Path(_name_file(path))
     if path == notebook or not WORK.fullmatch(name.suffix) or NOT_WORK.fullmatch(name.name):
         return False

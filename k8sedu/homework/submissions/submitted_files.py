@@ -1,13 +1,18 @@
 """Inspect the files in a submission. A file that cannot be read counts as empty."""
 
+import re
 from datetime import datetime, tzinfo
 from pathlib import Path
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.exported import is_script
 from k8sedu.homework.assignment.notebook import NotebookError
-from k8sedu.homework.submissions.platforms import Sender
+from k8sedu.homework.submissions.platforms import Sender, sender
 from k8sedu.homework.submissions.times import read_stamp
+
+TYPED_IN_BLACKBOARD = re.compile(
+    r"^Submission Field:\s+(?!There is no student|Comments:|\s)", re.MULTILINE
+)
 
 
 def read_content(path: Path | None) -> bytes:
@@ -24,6 +29,14 @@ def read_small_text(path: Path) -> str:
         return nb.read_bytes(path).decode("utf-8-sig", "replace")
     except NotebookError, OSError:
         return ""
+
+
+def is_typed_text(path: Path) -> bool:
+    """Return True for Moodle's online text, and for Blackboard's receipt if it has such a text."""
+    submitter = sender(path.stem)
+    if submitter.platform == "Blackboard" and not submitter.file:
+        return TYPED_IN_BLACKBOARD.search(read_small_text(path)) is not None
+    return "_assignsubmission_onlinetext" in path.name
 
 
 def is_export(path: Path) -> bool:

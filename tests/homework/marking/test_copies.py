@@ -109,7 +109,7 @@ def test_one_solution_of_about_ten_lines_is_evidence(disguise):
 
 
 def test_an_independent_answer_and_a_short_one_are_not():
-    """A short answer is no evidence even if it is the whole assignment."""
+    """A short answer does not count even if it is the whole assignment."""
     etcd = load(find("etcd"))
     solutions = read_solutions(etcd)
     assert not find_copied_questions(etcd, [OWN_NUMBERS, solutions["q4a"], solutions["q5"]])

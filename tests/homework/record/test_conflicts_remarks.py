@@ -2,12 +2,15 @@
 
 import json
 import os
+import shutil
+import zipfile
 from pathlib import Path
 
 import pytest
 
 from k8sedu.homework.assignment import drafts
 from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.checking import Finding, Report
 from tests.homework.record import course
 from tests.homework.record.course import (
     LATE_RULE,
@@ -24,6 +27,7 @@ from tests.homework.record.course import (
 )
 
 CLASS = "--students class.csv"
+ATTEMPT = "Quorums_s1_attempt_2026-11-01-10-00-00"
 NEW_QUESTION = """
 ## 3. Votes
 
@@ -173,7 +177,7 @@ def test_an_unknown_time_is_a_doubt_only_if_it_may_cost_points():
     [
         ("answer 2.pdf", "", True),
         ("q2.py", "", True),
-        ("answer 2.pdf", "They overlap.", False),
+        ("answer 2.pdf", "See the attached file.", True),
         ("quorum.pdf", "", False),
         ("votes.csv", "", False),
     ],
@@ -188,6 +192,8 @@ def test_another_file_may_have_a_missing_answer(name, why, is_held, is_collected
     output = grade(f"{'sorted' if is_collected else 'canvas'} {CLASS}")
     assert (f"unsettled: s1: the submission also has {name}," in output) is is_held
     assert ("s1" not in exported()) is is_held
+    set_points("s1 q2-why 4")
+    assert exported()["s1"] == 16
 
 
 def test_collect_prefers_any_notebook_with_answers_to_the_handout():
@@ -265,3 +271,62 @@ def test_a_submission_time_in_the_future_is_refused():
     """A wrong year would cost all points."""
     submit("s1")
     assert "expected a time in the past" in grade("first --handed-in s1 2226-11-01", 2)
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "is_held"),
+    [
+        (f"{ATTEMPT}.txt", "Submission Field:\nThey overlap.\n\nComments:", True),
+        (f"{ATTEMPT}.txt", "Submission Field:\nThere is no student submission text data.", False),
+        ("s1_5_assignsubmission_onlinetext/onlinetext.html", "<p>They overlap.</p>", True),
+    ],
+)
+def test_a_text_that_was_typed_on_the_platform_may_have_an_answer(name, text, is_held):
+    """Blackboard writes its receipt even if the student has typed nothing."""
+    notebook = (
+        f"{ATTEMPT}_quorum.ipynb" if ATTEMPT in name else "s1_5_assignsubmission_file/q.ipynb"
+    )
+    with zipfile.ZipFile("download.zip", "w") as archive:
+        archive.writestr(notebook, students_notebook("s1", RIGHT, ""))
+        archive.writestr(name, text)
+    call("collect download.zip -o sorted")
+    assert ("s1: the submission also has a text that was typed" in grade("sorted")) is is_held
+    assert exported() == ({} if is_held else {"s1": 12})
+
+
+def test_a_download_that_was_only_collected_holds_back_its_students():
+    """The student who has sent nothing new is exported."""
+    for student in course.STUDENTS:
+        submit(student, ONLY_ODD)
+    grade("first")
+    submit("s1", RIGHT, at="2026-11-01 11:00 UTC")
+    shutil.move("first", "download")
+    call("collect download -o sorted")
+    assert exported() == {"s2": 2}
+    grade("sorted")
+    assert exported() == {"s1": 12, "s2": 2}
+
+
+@pytest.mark.parametrize(("content", "is_held"), [(b"4\r\n", False), (b"size;4", True)])
+def test_a_changed_data_file_may_explain_a_failure(content, is_held):
+    """Other line ends are not a change."""
+    Path("size.txt").write_text("4\n")
+    replace_assignment(course.TEXT.replace("SIZE", "int(open('size.txt').read())"))
+    submit("s1", ONLY_ODD)
+    Path("first/s1/quorum/size.txt").write_bytes(content)
+    assert ("unsettled: s1: the submitted size.txt differs" in grade("first")) is is_held
+
+
+def test_a_saved_pass_is_noticed_in_a_check_of_one_line():
+    """`release` shortens a test cell that has a single check."""
+    text = course.TEXT.replace("assert quorum(SIZE) == 3", 'check("even", lambda: quorum(4), 3)')
+    replace_assignment(text)
+    call("release quorum.ipynb --student s1")
+    path = Path("release/s1/quorum.ipynb")
+    notebook = json.loads(path.read_text().replace("raise NotImplementedError()", "import at_home"))
+    for cell in notebook["cells"]:
+        if "earns=" in "".join(cell["source"]):
+            html = Report("q1", (Finding("even", ""),))._repr_html_()
+            cell["outputs"] = [{"data": {"text/html": [html]}}]
+    path.write_text(json.dumps(notebook))
+    assert "unsettled: s1: the saved output shows that the visible checks of q1" in grade("release")
