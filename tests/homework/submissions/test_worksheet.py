@@ -15,9 +15,10 @@ from hypothesis import strategies as st
 
 from k8sedu.homework.marking.groups import groups_in
 from k8sedu.homework.marking.late import LateError
-from k8sedu.homework.marking.results import QuestionResult, Result
+from k8sedu.homework.marking.results import HandMark, QuestionResult, Result
 from k8sedu.homework.record.late_rules import read_late_rule
 from k8sedu.homework.reports import sheets
+from k8sedu.homework.reports.comments import Past
 from k8sedu.homework.submissions.class_list import read_class
 from k8sedu.homework.submissions.times import read_written
 
@@ -110,7 +111,9 @@ def test_any_layout_is_read_and_filled_in(
         if name in places:
             expected[1][places[name]] = cell
     column = sheets.find_grade_column(sheet, "sum", max_points=20)
-    assert sheets.fill_sheet(sheet, [result], column) == expected
+    full_points = QuestionResult("q1", "", 20, hand=HandMark(20, ""))
+    past = Past([result._replace(questions=(full_points,))])  # what the earlier comment reports
+    assert sheets.fill_sheet(sheet, [result], column, lambda _: past) == expected
     assert (sheet.header[0], sheets.warn_of_skipped_rows(sheet)) == ("Sarake a", "")
 
 
