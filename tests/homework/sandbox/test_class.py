@@ -13,7 +13,7 @@ from click.testing import CliRunner
 
 from k8sedu.cli import main
 from k8sedu.homework import sandbox
-from k8sedu.homework.assignment.seeds import seed
+from k8sedu.homework.assignment.seeds import seed as seed_of
 from k8sedu.homework.reports import autograder
 from k8sedu.homework.sandbox import Call, Cell, Job, Limits, Value, talks, time_left
 
@@ -106,7 +106,7 @@ def test_gradescope_never_drops_the_protection_silently(
     Path("submission").mkdir()
     # An error from the sandbox, or another course's seed, would be a doubt.
     answer = f"try:\n    open({bytes(forged)!r}, 'w')\nexcept OSError:\n    pass"
-    notebook = etcd_class.hand_in({"q1": answer}, seed=seed(b"secret", "etcd", "ada"))
+    notebook = etcd_class.hand_in({"q1": answer}, seed=seed_of(b"secret", "etcd", "ada"))
     Path("submission", "etcd.ipynb").write_bytes(notebook.content)
     autograder.run(str(tmp_path))
     assert json.loads(results.read_bytes())["extra_data"]["sandbox"] == "landlock"

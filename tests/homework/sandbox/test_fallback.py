@@ -4,6 +4,7 @@ child process makes this kernel respond as they do.
 
 import io
 import json
+import re
 import subprocess
 import sys
 import zipfile
@@ -75,10 +76,14 @@ def test_the_autograder_falls_back_to_webassembly() -> None:
     submitted = Path("submission/mini.ipynb")
     submitted.parent.mkdir()
     with_pandas = {"q1": "def half(size):\n    import pandas\n    return size // 2"}
-    submitted.write_bytes(hand_in(assignment, with_pandas).content)
+    own_seed = seed(SECRET, "mini", "ada")
+    submitted.write_bytes(hand_in(assignment, with_pandas, seed=own_seed).content)
     assert "needs the package pandas" in run(NO_LANDLOCK, "autograder.run('.')").stderr
     assert not Path("results").exists()
-    submitted.write_bytes(hand_in(assignment, reference(assignment)).content)
+    unmarked = {
+        name: re.sub(".*### .*\n?", "", text) for name, text in reference(assignment).items()
+    }
+    submitted.write_bytes(hand_in(assignment, unmarked, seed=own_seed).content)
     run(NO_LANDLOCK, "autograder.run('.')")
     result = json.loads(Path("results/results.json").read_bytes())
     assert (result["score"], result["extra_data"]["sandbox"]) == (6, "webassembly")
