@@ -14,6 +14,7 @@ import pytest
 from support.mini_assignment import SECRET, write
 
 from k8sedu.homework.assignment.assignment import load
+from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.reports import autograder
 from k8sedu.homework.sandbox.webassembly import runtime
 from tests.homework.conftest import hand_in, reference
